@@ -48,6 +48,9 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::LeasesHold>(tag)) return "no lease is promised with these clocks, disks and settings";
   if (IsOf<facts::EveryMemberServes>(tag))
     return "no service by every member is promised with these links, clients and settings";
+  if (IsOf<facts::MinorityServes>(tag))
+    return "no service by a minority is promised with these links, clients and settings";
+  if (IsOf<facts::MinorityStops>(tag)) return "no minority is promised to stop with these links, disks and settings";
   if (Holds(kTagsOf<facts::OfWitness>, tag)) return "the run has no simulated collectors";
   if (IsOf<facts::SkewAllowed>(tag)) return "expect.max_clock_skew is not set";
   if (IsOf<facts::CounterAccessed>(tag)) return "no lock guards a counter on a reliable disk";

@@ -11,13 +11,6 @@
 namespace sim {
 namespace {
 
-bool MayHaveQueuesLeft(const Physics& physics) {
-  for (std::size_t kind = 0; kind < FaultKinds().size(); ++kind) {
-    if (physics.effects[kind] > 0 && FaultKinds()[kind]->traits.leaves_queues) return true;
-  }
-  return false;
-}
-
 // A pipeline repeats all entries behind one that was overtaken (Ongaro's thesis, §10.2.2).
 bool DeliversOnceInOrder(const Plan& plan) {
   const LinkPlan& link = plan.peer;
@@ -29,11 +22,20 @@ bool DeliversOnceInOrder(const Plan& plan) {
 
 }  // namespace
 
-bool HasPatientClients(const Plan& plan) {
+bool MayHaveQueuesLeft(const Physics& physics) {
+  for (std::size_t kind = 0; kind < FaultKinds().size(); ++kind) {
+    if (physics.effects[kind] > 0 && FaultKinds()[kind]->traits.leaves_queues) return true;
+  }
+  return false;
+}
+
+bool HasPatientClients(const Plan& plan) { return !plan.workload.sticky && HasTimeForRequests(plan); }
+
+bool HasTimeForRequests(const Plan& plan) {
   constexpr std::int64_t kRounds =
       3;  // a request may wait for the round before its own, and be resent after reordering
   const WorkloadPlan& workload = plan.workload;
-  if (workload.sticky || IsLossy(plan.client) || plan.client.bandwidth != 0) return false;
+  if (IsLossy(plan.client) || plan.client.bandwidth != 0) return false;
   if (workload.clients > std::min<std::uint64_t>(plan.needs.room, plan.needs.clients.value_or(UINT32_MAX)))
     return false;
   return workload.timeout >= kRounds * RequestOf(plan).longest + plan.needs.request;

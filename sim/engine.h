@@ -382,6 +382,8 @@ class Engine {
   std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
   [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
+  [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
+  [[nodiscard]] bool HasFaultWithoutVictim() const;
   // By endpoint: whether it is the victim of a fault.
   core::List<std::uint8_t> Victims() const;
   // Undoes the fault, and notes how long its effects may last.

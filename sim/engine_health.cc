@@ -4,10 +4,22 @@
 // So members count as healthy only while every other member is down, paused or cut off from them in both directions.
 #include <algorithm>
 
+#include "sim/calm.h"
 #include "sim/engine.h"
 #include "sim/time_bounds.h"
 
 namespace sim {
+namespace {
+
+// A late copy outlasts its window, but no time bound allows for it. It holds up a FIFO link, or repeats a heartbeat.
+bool MayHaveSentLateCopies(const ActiveFault& active) {
+  const FaultKind& kind = *FaultKinds()[active.kind];
+  if (kind.name != "packet_duplication" || active.values.empty()) return false;
+  const auto after = std::ranges::find(kind.parameters, "after", &FaultParameter::name);
+  return active.values[static_cast<std::size_t>(after - kind.parameters.begin())].max > 0;
+}
+
+}  // namespace
 
 facts::Health Engine::HealthOfMembers() const {
   facts::Health health;
@@ -18,15 +30,36 @@ facts::Health Engine::HealthOfMembers() const {
       !health.healthy.empty() && disturbances_ == 0 && (settling_ || health.healthy.size() == physics_.members);
   health.has_sound_quorum = physics_.HasSoundQuorum();
   health.members = physics_.members;
+  health.undisturbed = [this] { return UndisturbedEndpoints(); };
+  health.is_cut = [this](core::NodeId from, core::NodeId to) {
+    return physics_.network.IsCut(core::Number(from), core::Number(to));
+  };
   return health;
+}
+
+bool Engine::HasFaultWithoutVictim() const {
+  return std::ranges::any_of(open_, [this](std::uint32_t place) {
+    return FaultKinds()[windows_[place].kind]->order || windows_[place].window.nodes.empty();
+  });
+}
+
+// Empty after the storm, since the damage outside the core then remains without an open fault.
+core::List<core::NodeId> Engine::UndisturbedEndpoints() const {
+  if (settling_ || HasFaultWithoutVictim() || MayHaveQueuesLeft(physics_)) return {};
+  if (std::ranges::any_of(windows_, MayHaveSentLateCopies)) return {};
+  const core::List<std::uint8_t> is_victim = Victims();
+  core::List<core::NodeId> undisturbed;
+  for (std::uint32_t endpoint = 0; endpoint < is_victim.size(); ++endpoint) {
+    const bool runs = endpoint >= node_count() || physics_.processes[endpoint].attentive();
+    const bool is_intact = endpoint >= physics_.members || physics_.Intact(endpoint);
+    if (runs && is_intact && is_victim[endpoint] == 0) undisturbed.push_back(core::NodeId{endpoint});
+  }
+  return undisturbed;
 }
 
 std::vector<std::uint32_t> Engine::HealthyMembers() const {
   if (settling_) return core_;
-  const auto has_no_victim = [this](std::uint32_t place) {
-    return FaultKinds()[windows_[place].kind]->order || windows_[place].window.nodes.empty();
-  };
-  if (std::ranges::any_of(open_, has_no_victim) || !physics_.HasSoundQuorum()) return {};
+  if (HasFaultWithoutVictim() || !physics_.HasSoundQuorum()) return {};
   const core::List<std::uint8_t> is_victim = Victims();
   std::vector<std::uint32_t> healthy;
   for (std::uint32_t node = 0; node < physics_.members; ++node) {

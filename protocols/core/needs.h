@@ -35,6 +35,10 @@ struct Needs {
   Duration heartbeat{};
   // A client may ask any member, and need not find a leader. Checked by member-serves.
   bool every_member_serves = false;
+  // A member answers its clients even if it reaches no other member. Checked by minority-serves.
+  bool minority_serves = false;
+  // A minority of a view stops issuing updates within the recovery timeout. Checked by minority-stops.
+  bool minority_stops = false;
 
   // The parameter `name` allows an answer to take this long. The strictest such parameter is kept.
   Needs& AnswerWithin(Duration allowed, std::string_view name) {

@@ -19,6 +19,7 @@
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
 #include "protocols/core/env.h"
+#include "protocols/core/needs.h"
 #include "protocols/core/pool.h"
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/machine.h"
@@ -60,6 +61,11 @@ struct Config {
   // How long a healthy cluster may take to spread a write: the longest backoff, then repairs with each peer in turn.
   core::Duration RecoveryTimeout() const { return tick * (max_backoff + repair_every * (2 * nodes + 4)); }
   core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
+  [[nodiscard]] core::Needs Needs() const {
+    core::Needs needs;
+    needs.minority_serves = convergence::AcksOf(*this) == 1;
+    return needs;
+  }
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

@@ -65,9 +65,10 @@ struct Config {
     f("ticks", &Config::ticks, "the events that a node's own clock entry counts; deliveries is a known mistake");
   }
 
-  static core::Needs Needs() {
+  [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.every_member_serves = true;
+    needs.minority_serves = convergence::AcksOf(*this) == 1;
     return needs;
   }
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }

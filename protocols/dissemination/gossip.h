@@ -57,6 +57,7 @@ struct Config {
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.every_member_serves = true;
+    needs.minority_serves = convergence::AcksOf(*this) == 1;
     if (rumours.value_or(0) > 4 * nodes) needs.obstacle = "rumours sends each update to every peer many times";
     return needs;
   }

@@ -1,6 +1,7 @@
 // Backstops: their rank among violations, the runs that they check, and the clauses that their examples leave out.
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <memory>
 #include <string>
 #include <utility>
@@ -13,8 +14,10 @@
 #include "invariants/liveness/calm_view.h"
 #include "invariants/traits.h"
 #include "protocols/core/facts/coordination_facts.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/facts/witness_facts.h"
 #include "tools/experiments/experiment.h"
 
 namespace tools::backstops_test {
@@ -38,8 +41,9 @@ TEST(Backstops, AreInTheCatalogue) {
   EXPECT_THAT(invariants::NamesWithAny(invariants::kBackstop),
               testing::ElementsAre("call-tree", "complete-drain", "configured-limits", "configured-waits",
                                    "exclusive-lease", "fresh-routing", "justified-loss", "leader-under-load",
-                                   "member-serves", "messages-per-request", "no-lost-update", "own-term-commit",
-                                   "sampling-policy", "served-share", "swim-no-false-suspicion", "trace-affinity"));
+                                   "member-serves", "messages-per-request", "minority-serves", "minority-stops",
+                                   "no-lost-update", "own-term-commit", "sampling-policy", "served-share",
+                                   "swim-no-false-suspicion", "trace-affinity"));
 }
 
 TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {
@@ -89,6 +93,34 @@ TEST(Backstops, CheckEachMemberAndEachSuspicionOnATimelyNetwork) {
     sets.emplace_back("cluster.network.loss=1%");
     EXPECT_FALSE(Checks(name, sets)) << protocol;
   }
+}
+
+constexpr const char* kLongPartition = R"(faults { kind: "partition" at: "500ms" lasts: "5s" targets: "minority" })";
+
+TEST(Backstops, CheckThatAMinorityServesOnlyWithOneAck) {
+  for (const std::string protocol : {"gossip", "causal_broadcast", "async_replication"}) {
+    const std::string set = "cluster.protocol=" + protocol;
+    EXPECT_TRUE(Checks("minority-serves", {set, "workload.roaming=true"}, kLongPartition)) << protocol;
+    EXPECT_TRUE(
+        Checks("minority-serves", {set, "workload.sticky=true", "cluster.network.loss=10%", "cluster.clients.loss=0%"}))
+        << protocol;
+    for (const char* excuse : {"cluster.config.acks=2", "cluster.clients.loss=1%", "workload.timeout=5ms"})
+      EXPECT_FALSE(Checks("minority-serves", {set, excuse})) << protocol << " " << excuse;
+  }
+  EXPECT_FALSE(Checks("minority-serves", {"cluster.protocol=virtual_synchrony"}));
+}
+
+TEST(Backstops, ExcuseALinkThatALateCopyHoldsUp) {
+  EXPECT_TRUE(
+      Checks("minority-serves",
+             {"cluster.protocol=gossip", "cluster.nodes=1", "cluster.network.fifo=true", "workload.timeout=200ms"},
+             R"(faults { kind: "packet_duplication" at: "1s" lasts: "500ms" params { key: "after" value: "3s" } })"));
+}
+
+TEST(Backstops, CheckThatAMinorityStopsOnlyOnATimelyNetwork) {
+  const std::string set = "cluster.protocol=virtual_synchrony";
+  EXPECT_TRUE(Checks("minority-stops", {set, "workload.roaming=true"}, kLongPartition));
+  EXPECT_FALSE(Checks("minority-stops", {set, "cluster.network.loss=1%"}));
 }
 
 TEST(Backstops, CheckSustainedHarmOnlyWhereNothingExcusesIt) {
@@ -175,6 +207,84 @@ TEST(CompleteDrain, ExcusesASettingOnlyUntilTheCollectorIsDrained) {
   EXPECT_EQ(monitor->violation, "");
   story(3, dropped);
   EXPECT_THAT(monitor->violation, HasSubstr("still held spans"));
+}
+
+// Five members, of which n3 and n4 are cut off from the others, and the client 5, which reaches all.
+facts::Health SplitCluster() {
+  facts::Health health;
+  health.members = 5;
+  health.undisturbed = [] {
+    core::List<core::NodeId> all;
+    for (std::uint32_t endpoint = 0; endpoint < 6; ++endpoint) all.push_back(core::NodeId{endpoint});
+    return all;
+  };
+  health.is_cut = [](core::NodeId from, core::NodeId to) {
+    const auto [low, high] = std::minmax({core::Number(from), core::Number(to)});
+    return low < 3 && (high == 3 || high == 4);
+  };
+  return health;
+}
+
+// Three writes fail at n4. They are sent `apart`, and each takes a second.
+std::string ViolationOfFailures(const facts::Health& health, core::Duration apart = std::chrono::seconds(1)) {
+  auto [monitor, story] = ExampleOf("minority-serves");
+  for (int i = 1; i <= 3; ++i) {
+    const core::TrueTime sent{i * apart};
+    story(5,
+          facts::Invoked{.request = {}, .function = facts::Operation::kWrite, .target = core::NodeId{4}, .at = sent});
+    story(5, facts::Abandoned{.request = {}, .at = sent + std::chrono::seconds(1)});
+  }
+  story(0, health);
+  return monitor->violation;
+}
+
+TEST(MinorityServes, ExcusesConcurrentFailuresAndThoseThatAFaultMayExplain) {
+  EXPECT_THAT(ViolationOfFailures(SplitCluster()), HasSubstr("n4 failed 3 writes in a row"));
+  EXPECT_EQ(ViolationOfFailures(SplitCluster(), std::chrono::milliseconds(1)), "");
+  facts::Health recent = SplitCluster();
+  recent.since = core::TrueTime{std::chrono::seconds(2)};
+  EXPECT_EQ(ViolationOfFailures(recent), "");
+  for (const core::NodeId spared : {core::NodeId{4}, core::NodeId{5}}) {
+    facts::Health disturbed = SplitCluster();
+    disturbed.undisturbed = [spared] { return core::List<core::NodeId>{spared}; };
+    EXPECT_EQ(ViolationOfFailures(disturbed), "");
+  }
+}
+
+// All but `late` install the view 2, with the members from `first` on. n4 then writes after twice the bound.
+std::string ViolationOfWrite(const facts::Health& health, std::uint32_t first = 0, std::uint32_t late = 5) {
+  auto [monitor, story] = ExampleOf("minority-stops");
+  story(0, facts::MinorityStops{std::chrono::seconds(1)});
+  facts::ViewInstalled installed{{2}, {}};
+  for (std::uint32_t node = first; node < 5; ++node) installed.members.push_back(core::NodeId{node});
+  for (std::uint32_t node = first; node < 5; ++node) {
+    if (node != late) story(node, installed);
+  }
+  story.At(std::chrono::seconds(2));
+  story(4, facts::UpdateIssued{});
+  story(0, health);
+  return monitor->violation;
+}
+
+TEST(MinorityStops, CountsTheMembersOfTheViewOnTheWritersSide) {
+  EXPECT_THAT(ViolationOfWrite(SplitCluster()), HasSubstr("n4 accepted a write"));
+  EXPECT_THAT(ViolationOfWrite(SplitCluster(), 1), HasSubstr("n4 accepted a write"));  // two of four
+  EXPECT_EQ(ViolationOfWrite(SplitCluster(), 2), "");
+  EXPECT_EQ(ViolationOfWrite(SplitCluster(), 0, 3), "");
+}
+
+TEST(MinorityStops, NeedsALongCleanPartition) {
+  facts::Health recent = SplitCluster();
+  recent.since = core::TrueTime{std::chrono::seconds(1)};
+  EXPECT_EQ(ViolationOfWrite(recent), "");
+  facts::Health disturbed = SplitCluster();
+  disturbed.undisturbed = [] { return core::List<core::NodeId>{core::NodeId{3}, core::NodeId{4}}; };
+  EXPECT_EQ(ViolationOfWrite(disturbed), "");
+  facts::Health one_way = SplitCluster();
+  one_way.is_cut = [](core::NodeId from, core::NodeId to) {
+    return SplitCluster().is_cut(from, to) || (from == core::NodeId{4} && to == core::NodeId{3});
+  };
+  EXPECT_EQ(ViolationOfWrite(one_way), "");
 }
 
 TEST(NoLostUpdate, LetsACrashHideAWriteButNotUndoOne) {

@@ -151,16 +151,35 @@ using WorkloadObserver =
                           facts::OrchestratorRecovered, facts::StepApplied, facts::StepCompensated, facts::SagaEnded,
                           facts::PartyArrived, facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>>;
 
-// A change of members or of the leader rightly fails requests. A rare late heartbeat fails too few to matter.
-bool PromisesEveryMember(const sim::Plan& plan) {
-  if (!plan.needs.every_member_serves || !plan.disk.sync || !sim::HasPatientClients(plan)) return false;
-  const sim::OperationMix& mix = plan.workload.mix;
-  const bool has_orders = plan.elects && (mix.changes != sim::Ratio{} || mix.transfers != sim::Ratio{});
-  if (has_orders || !sim::Revisions(plan).empty() || !plan.needs.obstacle.empty()) return false;
+// Whether the protocol's timeouts suit the links between members. A rare late heartbeat does too little to matter.
+bool HasTimelyMembers(const sim::Plan& plan) {
   constexpr std::uint32_t kMostDriftPerBillion = 100'000'000;  // as for a stable leader
   const core::Duration answer = sim::AnswerOf(plan).typical + plan.clock.timer_slack.Longest();
   return answer <= plan.needs.answer.value_or(core::Duration::max()) &&
          plan.clock.max_drift_ppb <= kMostDriftPerBillion && !sim::IsLossy(plan.peer) && plan.peer.bandwidth == 0;
+}
+
+// An operator may change the parameter on which a promise rests.
+bool HasSteadyConfig(const sim::Plan& plan) { return sim::Revisions(plan).empty() && plan.needs.obstacle.empty(); }
+
+// A change of members or of the leader rightly fails requests.
+bool PromisesEveryMember(const sim::Plan& plan) {
+  if (!plan.needs.every_member_serves || !plan.disk.sync || !sim::HasPatientClients(plan)) return false;
+  const sim::OperationMix& mix = plan.workload.mix;
+  const bool has_orders = plan.elects && (mix.changes != sim::Ratio{} || mix.transfers != sim::Ratio{});
+  return !has_orders && HasSteadyConfig(plan) && HasTimelyMembers(plan);
+}
+
+using Promises = std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::MinorityStops>;
+
+void SelectPromises(const sim::Plan& plan, ClientsRun& run) {
+  run.supplied = core::internal::kTagsOf<Promises>;
+  if (!PromisesEveryMember(plan)) run.silent.push_back(invariants::TagOf<facts::EveryMemberServes>());
+  const bool serves = plan.needs.minority_serves && HasSteadyConfig(plan) && sim::HasTimeForRequests(plan);
+  if (!serves) run.silent.push_back(invariants::TagOf<facts::MinorityServes>());
+  const bool stops = plan.needs.minority_stops && plan.patience > core::Duration{} && plan.disk.sync &&
+                     HasSteadyConfig(plan) && HasTimelyMembers(plan);
+  if (!stops) run.silent.push_back(invariants::TagOf<facts::MinorityStops>());
 }
 
 // One client makes them all, one after the other. The probes follow, and need their usual time.
@@ -192,8 +211,13 @@ sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun
 }  // namespace
 
 void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel) {
-  const facts::EveryMemberServes promise{run.plan->patience};
-  if (!run.supplied.empty()) panel.OnSupplied(facts::kNobody, 0, &promise);
+  if (run.supplied.empty()) return;
+  const auto supply = [&](const auto& promise) {
+    panel.OnSupplied(facts::kNobody, Promises(promise).index(), &promise);
+  };
+  supply(facts::EveryMemberServes{run.plan->patience});
+  supply(facts::MinorityServes{});
+  supply(facts::MinorityStops{run.plan->patience});
 }
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
@@ -214,8 +238,7 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
   if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
   SilenceUnpromised(*plan, run.silent);
-  if (!world.takes_calls && PromisesEveryMember(*plan))
-    run.supplied = core::internal::kTagsOf<std::variant<facts::EveryMemberServes>>;
+  if (!world.takes_calls) SelectPromises(*plan, run);
   std::optional<HistoryRecorder> recorder;
   if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);

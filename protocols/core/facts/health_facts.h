@@ -27,6 +27,12 @@ struct Health {
   // Whether the node may have spans that it has not announced: it is down, or its outputs wait for a sync.
   std::function<bool(core::NodeId)> may_hide_spans = [](core::NodeId /*node*/) { return false; };
   std::uint32_t members = 0;
+  // The nodes and clients that are up, and that no fault affects except by cutting links. In ascending order.
+  std::function<core::List<core::NodeId>()> undisturbed = [] { return core::List<core::NodeId>(); };
+  // Whether a fault has cut the link in this direction.
+  std::function<bool(core::NodeId, core::NodeId)> is_cut = [](core::NodeId /*from*/, core::NodeId /*to*/) {
+    return false;
+  };
 };
 
 }  // namespace facts

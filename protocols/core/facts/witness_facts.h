@@ -150,9 +150,13 @@ struct RouteSeen {
 using OfWitness = std::variant<CallServed, CallMade, SpanDecoded, DropSeen, RefusalSeen, WaitEnded, WaitContinues,
                                AmountSeen, DecisionSeen, TraceReopened, RouteSeen>;
 
-// The protocol and the settings promise that. Supplied once, at the start of a run with clients.
+// The protocol and the settings promise these (core::Needs). Each is supplied once, at the start of a run with clients.
 struct EveryMemberServes {
   core::Duration recovery{};  // the protocol's recovery timeout
+};
+struct MinorityServes {};
+struct MinorityStops {
+  core::Duration within{};
 };
 
 }  // namespace facts

@@ -50,6 +50,7 @@ struct Config {
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.every_member_serves = true;
+    needs.minority_stops = true;
     if (silence <= 2) needs.obstacle = "silence is below 3, so live members are excluded";
     return needs.AnswerWithin(pause.min, "pause");
   }
