@@ -124,5 +124,16 @@ if [ -f "$guarantees" ]; then
       reject "$guarantees" "want a mutant $mutant with \"Breaks: $invariant\""
   done <"$planted/rows"
 fi
+# Each invariant of the simulated protocols needs a real run that violates it: of a mutant, or of a shipped scenario.
+for source in invariants/*/*.cc; do
+  case $source in
+    */maelstrom/* | */programs/* | */workloads/* | */no_crash.cc) continue ;; # these judge programs and libraries
+  esac
+  grep -qs '^REGISTER_INVARIANT' "$source" || continue
+  invariant=$(basename "$source" .cc | tr _ -)
+  grep -Eqs "^Breaks: ([a-z-]+, )*${invariant}[,. ]" "$mutants"/*/*.patch ||
+    grep -Eqs "violates(: \"|=)$invariant\"" scenarios/*.txtpb ||
+    reject "$source" "want a mutant with \"Breaks: $invariant\", or a scenario that expects this violation"
+done
 [ "$found" = 1 ] || reject "$mutants" "there is no <protocol>/*.patch: this lint was given the wrong folder"
 exit "$rejected"

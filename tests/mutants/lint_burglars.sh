@@ -118,6 +118,14 @@ fresh_tree
 mv "$tree/protocols/consensus/echo.h" "$tree/protocols/consensus/parrot.h"
 rejects 'patches of a missing protocol' 'there is no echo.h in protocols'
 fresh_tree
+mkdir -p "$tree/invariants/liveness"
+echo 'REGISTER_INVARIANT("progress")' >"$tree/invariants/liveness/progress.cc"
+accepts 'an invariant that a mutant breaks'
+echo 'REGISTER_INVARIANT("no-stall")' >"$tree/invariants/liveness/no_stall.cc"
+rejects 'an invariant that nothing violates' 'want a mutant with "Breaks: no-stall"'
+echo 'expect { violates: "no-stall" }' >"$tree/scenarios/stall.txtpb"
+accepts 'an invariant that a scenario violates'
+fresh_tree
 rm "$good"
 rejects 'a tree without patches' 'was given the wrong folder'
 
