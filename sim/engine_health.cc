@@ -11,11 +11,11 @@
 namespace sim {
 namespace {
 
-// A late copy outlasts its window, but no time bound allows for it. It holds up a FIFO link, or repeats a heartbeat.
+// A late copy may repeat a heartbeat, and so hide a partition from its receiver.
 bool MayHaveSentLateCopies(const ActiveFault& active) {
   const FaultKind& kind = *FaultKinds()[active.kind];
-  if (kind.name != "packet_duplication" || active.values.empty()) return false;
-  const auto after = std::ranges::find(kind.parameters, "after", &FaultParameter::name);
+  if (!kind.traits.delays_only_copies || active.values.empty()) return false;
+  const auto after = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
   return active.values[static_cast<std::size_t>(after - kind.parameters.begin())].max > 0;
 }
 

@@ -198,7 +198,8 @@ struct FaultTraits {
   std::string_view not_for_programs = "";  // why whole programs refuse it
 
   bool needs_programs = false;
-  bool is_chain = false;  // it opens windows of other kinds, which replace its own (handovers.h)
+  bool is_chain = false;            // it opens windows of other kinds, which replace its own (handovers.h)
+  bool delays_only_copies = false;  // which hold up other packets only on a FIFO link
 
   [[nodiscard]] bool loses_synced_data() const { return disk == Disk::kLies || disk == Disk::kDamaged; }
 };

@@ -99,7 +99,8 @@ Duration CatchUp(const Plan& plan, LoadSoFar load) {
 
 Duration HeldUpBy(const ActiveFault& active, const Plan& plan) {
   const FaultKind& kind = *FaultKinds()[active.kind];
-  if (kind.traits.outlasts_by.empty()) return {};
+  const bool has_fifo_link = plan.peer.fifo || plan.client.fifo || plan.exporter.fifo;
+  if (kind.traits.outlasts_by.empty() || (kind.traits.delays_only_copies && !has_fifo_link)) return {};
   const auto parameter = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
   const std::int64_t most = active.values[static_cast<std::size_t>(parameter - kind.parameters.begin())].max;
   if (parameter->form == FaultParameter::Form::kDuration) return Duration{most};

@@ -24,16 +24,17 @@ void Begin(FaultScope& scope) {
 using Form = FaultParameter::Form;
 extern const FaultKind packet_duplication;
 const FaultKind packet_duplication{
-    "packet_duplication",
-    "packets of the victims arrive twice; effects: packets repeated",
-    "any",
-    {{"chance", Form::kShare, "10%", "probability that a packet arrives twice", "", "0.1%..50%"},
-     kDirectionParameter,
-     kLinksParameter,
-     kWithParameter,
-     kMessageParameter,
-     {"after", Form::kDuration, "0s", "delay added to the copy", "0s..1h", "1ms..2s"}},
-    Begin,
-    StopInterfering};
+    .name = "packet_duplication",
+    .summary = "packets of the victims arrive twice; effects: packets repeated",
+    .targets = "any",
+    .parameters = {{"chance", Form::kShare, "10%", "probability that a packet arrives twice", "", "0.1%..50%"},
+                   kDirectionParameter,
+                   kLinksParameter,
+                   kWithParameter,
+                   kMessageParameter,
+                   {"after", Form::kDuration, "0s", "delay added to the copy", "0s..1h", "1ms..2s"}},
+    .begin = Begin,
+    .end = StopInterfering,
+    .traits = {.outlasts_by = "after", .delays_only_copies = true}};
 
 }  // namespace sim::faults::of_packet_duplication

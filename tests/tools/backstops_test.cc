@@ -117,6 +117,17 @@ TEST(Backstops, ExcuseALinkThatALateCopyHoldsUp) {
              R"(faults { kind: "packet_duplication" at: "1s" lasts: "500ms" params { key: "after" value: "3s" } })"));
 }
 
+TEST(TimeBounds, AllowForALateCopyThatHoldsUpAFifoLink) {
+  for (const std::string protocol : {"raft", "gossip"}) {
+    auto scenario = scenarios::ParseScenario(
+        R"(cluster { nodes: 3 network { fifo: true } } workload { clients: 3 }
+           faults { kind: "packet_duplication" at: "2s" lasts: "1s" targets: "all" params { key: "after" value: "60s" } })",
+        {.name = "late", .file = "late", .folder = ""}, {"cluster.protocol=" + protocol});
+    const sim::Report report = tools::Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
+    EXPECT_EQ(report.outcome, sim::Outcome::kHolds) << protocol;
+  }
+}
+
 TEST(Backstops, CheckThatAMinorityStopsOnlyOnATimelyNetwork) {
   const std::string set = "cluster.protocol=virtual_synchrony";
   EXPECT_TRUE(Checks("minority-stops", {set, "workload.roaming=true"}, kLongPartition));
