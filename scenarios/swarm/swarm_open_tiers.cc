@@ -15,9 +15,12 @@ using faultline::scenarios::Tier;
 
 class Drawer {
  public:
-  Drawer(Stream& draw, bool may_lose) : draw_(draw), may_lose_(may_lose) {}
+  Drawer(Stream& draw, bool may_lose, bool has_deadline)
+      : draw_(draw), may_lose_(may_lose), has_deadline_(has_deadline) {}
 
   void Draw(Tier& tier) {
+    if (tier.has_memory_limiter() && tier.memory_mib() == 0 && !has_deadline_)
+      DrawLimiter(*tier.mutable_memory_limiter());
     if (tier.has_batch()) DrawBatch(*tier.mutable_batch());
     if (tier.has_groupbytrace() && Loses() && tier.groupbytrace().num_traces() == 0)
       tier.mutable_groupbytrace()->set_num_traces(Size(2, 32));
@@ -36,6 +39,14 @@ class Drawer {
   std::string Time(core::Duration low, core::Duration high) { return core::FormatDuration(draw_.Length(low, high)); }
   std::uint32_t Size(std::uint32_t low, std::uint32_t high) {
     return static_cast<std::uint32_t>(draw_.Magnitude(low, high));
+  }
+
+  // A light load reaches the limit only if each span is charged a large share of it.
+  void DrawLimiter(Tier::MemoryLimiter& limiter) {
+    constexpr std::uint64_t kMostSpanBytes = 1 << 19;  // that a scenario may give
+    if (!Loses() || limiter.span_bytes() > 0 || limiter.limit_mib() == 0) return;
+    const std::uint64_t share = (std::uint64_t{limiter.limit_mib()} << 20) / Size(50, 200);
+    limiter.set_span_bytes(static_cast<std::uint32_t>(std::min<std::uint64_t>(share, kMostSpanBytes)));
   }
 
   // More and smaller batches fill a queue sooner.
@@ -57,7 +68,10 @@ class Drawer {
   }
 
   void DrawRetry(Tier::Retry& retry) {
-    if (!Changes() || retry.ByteSizeLong() > 0) return;
+    const bool is_off = retry.has_enabled() && !retry.enabled();
+    const bool has_times =
+        !retry.initial_interval().empty() || !retry.max_interval().empty() || !retry.max_elapsed_time().empty();
+    if (!Changes() || is_off || has_times) return;
     retry.set_initial_interval(Time(50ms, 300ms));
     retry.set_max_interval(Time(300ms, 1s));
     if (Loses()) retry.set_max_elapsed_time(Time(1s, 10s));
@@ -72,6 +86,7 @@ class Drawer {
 
   Stream& draw_;
   bool may_lose_;
+  bool has_deadline_;  // some tier decides about traces, and refused spans would come too late for it
 };
 
 }  // namespace
@@ -81,7 +96,8 @@ void DrawOpenTierSettings(Stream draw, faultline::scenarios::Scenario& scenario)
   auto& tiers = *scenario.mutable_traces()->mutable_tiers();
   const bool promises =
       !scenario.expect().max_dropped().empty() || std::ranges::any_of(tiers, &faultline::scenarios::Tier::durable);
-  swarm_open_tiers::Drawer drawer(draw, !promises);
+  const auto decides = [](const auto& tier) { return tier.has_tail_sampling() || tier.has_assemble(); };
+  swarm_open_tiers::Drawer drawer(draw, !promises, std::ranges::any_of(tiers, decides));
   for (auto& tier : tiers) drawer.Draw(tier);
   if (draw.Chance(50)) DrawTierFaults(draw, {.faults = TierFaults::kAny, .durable = promises}, scenario);
   if (scenario.run().core().empty())
