@@ -23,6 +23,7 @@ foreach(level Og O1)
   target_link_libraries(mutant_headers_${level} PRIVATE faultline_hunter)
   target_compile_options(mutant_headers_${level} PRIVATE -w $<$<CONFIG:Release>:-${level}>)
   target_precompile_headers(mutant_headers_${level} PRIVATE ${engine_headers})
+  faultline_cache_by_sources(mutant_headers_${level})
 endforeach()
 # These do not use the engine.
 set_source_files_properties(${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc

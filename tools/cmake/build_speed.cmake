@@ -40,6 +40,15 @@ set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE
 set_source_files_properties(${BACKEND_BINDINGS} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>
   SKIP_PRECOMPILE_HEADERS ON)
 
+# For a target that precompiles the project's headers. After a change of only comments or spaces, ccache would return
+# the old result, in which `#pragma once` does not recognise the changed file.
+function(faultline_cache_by_sources target)
+  if(CMAKE_CXX_COMPILER_LAUNCHER)
+    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_DEPEND=true
+      ${CMAKE_CXX_COMPILER_LAUNCHER})
+  endif()
+endfunction()
+
 # Precompiled headers save 7 % for each binding, and about 5 s for the tools in total. Each takes about 200 MB, so it
 # has its own target, which is not installed. The libraries listed after FOR must have equal options.
 function(faultline_precompile name)
@@ -52,6 +61,7 @@ function(faultline_precompile name)
     set_property(TARGET faultline_${name} PROPERTY ${property} "${value}")
   endforeach()
   target_precompile_headers(faultline_${name} PRIVATE ${arg_HEADERS})
+  faultline_cache_by_sources(faultline_${name})
   foreach(part ${arg_FOR})
     target_precompile_headers(faultline_${part} REUSE_FROM faultline_${name})
   endforeach()
