@@ -18,7 +18,7 @@ constexpr std::array kAmounts{
     "the number of reports of one span",
     "the number of attempts at an export that has ended",
     "the number of attempts in a row at one of several collectors",
-    "the number of permanent errors that a waiting sender was not told of",
+    "the number of errors that a waiting sender was not told of",
     "the number of requests in which a persistent queue differs from its disk",
     "the number of spans that a standby got although the exporter before it had not failed them",
     "the number of spans that an exporter failed and its standby did not get"};

@@ -24,7 +24,8 @@ std::string WhyUnmet(const facts::LossGround& ground) {
                               "no shutdown kept it from exporting",
                               "its disk had room",
                               "the member had not left the list",
-                              "no setting or fault allows that"};
+                              "no setting or fault allows that",
+                              "its exporters and their standbys had taken the spans"};
   switch (ground.kind) {
     case Kind::kQueueLevel:
       return core::Texts("the queue would have held only ", ground.seen, " of ", ground.needed - 1);

@@ -27,7 +27,8 @@ class AdmissionAccount {
     has_read_export_ = false;
     if (moment.step.Is(sim::Lifecycle::kStart)) {
       level_ = {};
-      owes_error_ = false;
+      owes_error_ = owes_failure_ = false;
+      failed_ = 0;
     }
     if (moment.step.cause != Step::Cause::kExport) return;
     largest_export_ = std::max<std::uint64_t>(largest_export_, moment.step.request.batch.encoded_size());
@@ -37,15 +38,20 @@ class AdmissionAccount {
 
   void On(const facts::SpanAccepted& f) { accepted_ += static_cast<std::uint64_t>(std::popcount(f.destinations)); }
   void On(const facts::CollectorLevel& f) { level_ = f; }  // hop-conservation checks its count
-  // Without a processor or a standby, the caller of an exporter is the sender itself.
+  // An exporter without a standby has failed these spans.
+  void Failed(std::uint64_t spans, bool caller_waits) {
+    failed_ += spans;
+    owes_failure_ |= caller_waits && CallersAreSenders();
+  }
   void FailedPermanently(bool caller_waits) {
     may_pass_on_error_ = true;
-    owes_error_ |= caller_waits && !tier_->decides() && !tier_->batch &&
-                   std::ranges::none_of(tier_->exporters, &tiers::ExporterConfig::standby);
+    owes_error_ |= caller_waits && CallersAreSenders();
   }
-  // Call it when no exporter holds a caller. A sender that is not told would retry (OTLP specification, "Failures").
+  // Call it when no exporter holds a caller. A sender that is not told of a failure forgets its spans, and one that is
+  // not told of a permanent error retries (OTLP specification, "Failures").
   void TellHiddenError(const Moment& moment) {
-    if (std::exchange(owes_error_, false) && !moment.is_draining) moment.TellAmount(Amount::kHiddenErrors, 1, 0);
+    if ((owes_error_ || owes_failure_) && !moment.is_draining) moment.TellAmount(Amount::kHiddenErrors, 1, 0);
+    owes_error_ = owes_failure_ = false;
   }
 
   [[nodiscard]] LossGround GroundOfKill() const {
@@ -78,11 +84,29 @@ class AdmissionAccount {
       } else if (refusal->permanent) {
         owes_error_ = false;
         moment.Tell(facts::RefusalSeen{true, LossGround::If(Ground::kPermanentError, may_pass_on_error_)});
+      } else {
+        PassOnFailure(moment);
       }
+      owes_failure_ = false;
+    }
+    for (const auto& [to, answer] : step.answers) {
+      if (answer->status != collector::ExportStatus::kOk) PassOnFailure(moment);
     }
   }
 
  private:
+  // Without a processor or a standby, the caller of an exporter is the sender itself.
+  [[nodiscard]] bool CallersAreSenders() const {
+    return !tier_->decides() && !tier_->batch &&
+           std::ranges::none_of(tier_->exporters, &tiers::ExporterConfig::standby);
+  }
+  // Each failed export has at least one failed span of its own.
+  void PassOnFailure(const Moment& moment) {
+    moment.Tell(facts::RefusalSeen{false, {Ground::kFailedExporter, failed_}});
+    failed_ -= std::min<std::uint64_t>(failed_, 1);
+    owes_failure_ = false;
+  }
+
   [[nodiscard]] std::uint64_t SoftLimit() const { return tier_->memory_limiter->soft_limit * tier_->memory.span_bytes; }
   // At worst, each span is a trace of its own and as large as a whole export.
   [[nodiscard]] std::uint64_t MostMemoryOf(std::uint64_t spans) const {
@@ -103,7 +127,8 @@ class AdmissionAccount {
   facts::CollectorLevel level_;
   std::uint64_t largest_export_{};  // bytes
   std::optional<LocalTime> last_full_;
-  bool may_pass_on_error_ = false, owes_error_ = false;
+  bool may_pass_on_error_ = false, owes_error_ = false, owes_failure_ = false;
+  std::uint64_t failed_{};  // spans, less one for each failure that was passed on
   core::FingerprintMap<core::None> invalid_;
   // Of the current step.
   std::uint64_t accepted_{}, memory_before_{};

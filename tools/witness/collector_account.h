@@ -89,6 +89,10 @@ class CollectorAccount {
     }
   }
 
+  [[nodiscard]] bool HasStandby(std::uint32_t exporter) const {
+    return exporter + 1 < tier_->exporters.size() && tier_->exporters[exporter + 1].standby;
+  }
+
   // The queues that the callers of this exporter enter.
   [[nodiscard]] std::span<const QueueAccount> EntranceOf(std::uint32_t exporter) const {
     const std::size_t end = first_queues_[exporter + 1];
@@ -114,7 +118,8 @@ class CollectorAccount {
     if (f.failure && f.failure != DiscardReason::kOutOfMemory) {
       Explain(*f.failure, f.spans, queue.GroundOf(f, moment), moment);
       if (f.failure == DiscardReason::kRefused || f.failure == DiscardReason::kTooLarge)
-        admission_.FailedPermanently(queue.AnswersCaller(f));
+        admission_.FailedPermanently(f.change == facts::QueueChanged::Change::kEnded && queue.AnswersCaller(f));
+      if (!HasStandby(f.exporter)) admission_.Failed(f.spans, queue.AnswersCaller(f));
       if (is_behind_outer) queues_[first_queues_[f.exporter + 1U] - 1].MemberFailed(*f.failure);
     }
     for (StandbyAccount& standby : standbys_) {
@@ -126,7 +131,9 @@ class CollectorAccount {
   void ChangePersistent(QueueAccount& queue, const facts::QueueChanged& f, const Moment& moment) {
     const bool held = queue.Holds(f.request);
     queue.On(f, moment);
-    if (held != queue.Holds(f.request)) held ? journal_.Left(f.request, moment) : journal_.Entered(f.request);
+    if (held == queue.Holds(f.request)) return;
+    const std::size_t number = first_queues_[f.exporter] + f.queue;
+    held ? journal_.Left(f.request, number, moment) : journal_.Entered(f.request, number);
   }
 
   void TellRoutes(const QueueAccount::Role& role, const Moment& moment) {
@@ -215,6 +222,7 @@ class CollectorAccount {
       Explain(f.reason, 1, admission_.GroundOfRejection(f.content, moment.step), moment);
     if (f.reason == DiscardReason::kEvicted) Explain(f.reason, 1, GroundOfEviction(f.content, moment), moment);
     if (f.reason != DiscardReason::kRefused || !LacksExporters()) return;
+    admission_.Failed(1, false);
     for (QueueAccount& queue : queues_) {
       if (queue.role().is_outer) queue.MemberFailed(f.reason);
     }

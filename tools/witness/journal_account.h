@@ -4,7 +4,9 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <cstdint>
+#include <map>
 #include <utility>
 #include <variant>
 
@@ -13,36 +15,48 @@
 
 namespace tools::witness {
 
-// Null for an empty record.
-inline const auto* EntryOf(const tiers::TierRecord& record) {
-  return record.content.get() != nullptr ? &record.content.get()->value : nullptr;
+// Null for an empty record or a checkpoint.
+inline const auto* EntryOf(const tiers::TierRecord* record) {
+  return record != nullptr && record->content.get() != nullptr ? &record->content.get()->value : nullptr;
 }
 
 class JournalAccount {
  public:
-  void Entered(std::uint64_t request) { changes_.push_back(request); }
-  // A full disk cannot record the deletion yet.
-  void Left(std::uint64_t request, const Moment& moment) {
-    if (moment.step.context->devices->DiskIsFull()) {
-      undeleted_.insert(request);
-    } else {
-      changes_.push_back(request);
-    }
+  // `queue` tells the collector's queues apart.
+  void Entered(std::uint64_t request, std::size_t queue) {
+    ++held_;
+    Change(request, queue);
+  }
+  // A full disk cannot record the deletion. It is due with that queue's next record.
+  void Left(std::uint64_t request, std::size_t queue, const Moment& moment) {
+    --held_;
+    moment.step.context->devices->DiskIsFull() ? undeleted_[queue].push_back(request) : Change(request, queue);
   }
 
   // Each change of a queue pairs with a record of the same step. At a start, requests come from older records.
   void EndStep(const Moment& moment) {
+    std::uint64_t on_disk = held_;  // at most; a checkpoint keeps none
     for (const tiers::TierRecord* record : moment.step.records) {
-      if (const auto* added = std::get_if<tiers::Enqueued>(EntryOf(*record))) changes_.push_back(added->request);
-      const auto* const deleted = std::get_if<tiers::Dequeued>(EntryOf(*record));
-      if (deleted != nullptr && undeleted_.erase(deleted->request) == 0) changes_.push_back(deleted->request);
+      if (record == nullptr) on_disk = 0;
+      if (const auto* deleted = std::get_if<tiers::Dequeued>(EntryOf(record))) changes_.push_back(deleted->request);
+      if (const auto* added = std::get_if<tiers::Enqueued>(EntryOf(record))) {
+        changes_.push_back(added->request);
+        on_disk = std::min(on_disk + 1, held_);
+      }
     }
-    if (changes_.empty()) return;
-    if (!moment.step.Is(sim::Lifecycle::kStart)) moment.TellAmount(Amount::kUnjournaled, CountUnpaired(), 0);
+    if (changes_.empty() && on_disk == held_) return;
+    if (!moment.step.Is(sim::Lifecycle::kStart))
+      moment.TellAmount(Amount::kUnjournaled, CountUnpaired() + held_ - on_disk, 0);
     changes_.clear();
   }
 
  private:
+  void Change(std::uint64_t request, std::size_t queue) {
+    changes_.push_back(request);
+    if (const auto late = undeleted_.extract(queue))
+      changes_.insert(changes_.end(), late.mapped().begin(), late.mapped().end());
+  }
+
   std::uint64_t CountUnpaired() {
     std::ranges::sort(changes_);
     std::uint64_t unpaired = 0;
@@ -53,8 +67,9 @@ class JournalAccount {
     return unpaired;
   }
 
-  core::List<std::uint64_t> changes_;  // of the current step, by request
-  core::Set<std::uint64_t> undeleted_;
+  core::List<std::uint64_t> changes_;                           // of the current step, by request
+  std::map<std::size_t, core::List<std::uint64_t>> undeleted_;  // by queue
+  std::uint64_t held_{};                                        // requests in all persistent queues
 };
 
 }  // namespace tools::witness

@@ -51,7 +51,8 @@ struct Step {
   core::List<Sent<collector::Call>> calls;
   core::List<Sent<collector::Export>> exports;
   core::List<Sent<collector::ExportRefused>> refusals;
-  core::List<const collector::tiers::TierRecord*> records;
+  core::List<Sent<collector::ExportAnswer>> answers;
+  core::List<const collector::tiers::TierRecord*> records;  // null: a checkpoint, which discards all earlier ones
   core::List<TimerChange> timers;
 
   [[nodiscard]] bool Is(sim::Lifecycle which) const { return cause == Cause::kLifecycle && lifecycle == which; }

@@ -79,7 +79,7 @@ class Witness::Accounts {
     if (step.cause == Step::Cause::kExport && collectors_[place].samples_by_content())
       stored_.Judge(step.request.batch, moment);
     for (const tiers::TierRecord* record : step.records) {
-      const auto* const entry = EntryOf(*record);
+      const auto* const entry = EntryOf(record);
       if (const auto* filed = std::get_if<tiers::Filed>(entry)) stored_.Judge(filed->batch, moment);
       if (const auto* update = std::get_if<tiers::Update>(entry)) stored_.Judge(update->batch, moment);
     }
@@ -140,6 +140,7 @@ void Witness::Judge(Step& step, invariants::internal::Seats& panel) {
   step.calls.clear();
   step.exports.clear();
   step.refusals.clear();
+  step.answers.clear();
   step.records.clear();
   step.timers.clear();
 }

@@ -99,6 +99,14 @@ class Witnessed : public Panel {
     if (const M* message = std::get_if<M>(&sent.message)) list.push_back({sent.to, message});
   }
 
+  template <class Record>
+  void CollectRecord(const Record& record) {
+    if (const auto* own = std::get_if<collector::tiers::TierRecord>(&record)) step_.records.push_back(own);
+    if constexpr (core::AlternativeOf<collector::tiers::QueuesEmptied, Record>) {
+      if (std::holds_alternative<collector::tiers::QueuesEmptied>(record)) step_.records.push_back(nullptr);
+    }
+  }
+
   template <class Effects>
   [[gnu::noinline]] void Show(const core::NodeContext& context, const Effects& effects,
                               const std::optional<core::Refusal>& injected) {
@@ -118,11 +126,10 @@ class Witnessed : public Panel {
         Collect(sent, step_.calls);
         Collect(sent, step_.exports);
         Collect(sent, step_.refusals);
+        Collect(sent, step_.answers);
       }
     }
-    for (const auto& record : effects.written) {
-      if (const auto* own = std::get_if<collector::tiers::TierRecord>(&record)) step_.records.push_back(own);
-    }
+    for (const auto& record : effects.written) CollectRecord(record);
     for (const auto& change : effects.timers) step_.timers.push_back({NumberOf(change.timer), change.after});
     witness_->Judge(step_, *this);
   }

@@ -63,6 +63,7 @@ struct LossGround {
     kFullDisk,
     kRemovedMember,
     kSetting,
+    kFailedExporter,
   };
   Kind kind{};
   std::uint64_t seen{};
