@@ -25,6 +25,7 @@
 #include "invariants/span_ledger.h"
 #include "invariants/tracing/last_copies.h"
 #include "invariants/tracing/overdue_spans.h"
+#include "invariants/tracing/oversized_retries.h"
 #include "protocols/core/facts/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -36,9 +37,10 @@ constexpr ViolationKind kMissingOnNode;
 
 struct TraceCompleteness {
   static constexpr Traits kTraits = kOfHealedCore;
-  using OptionalFacts = std::variant<facts::EntryApplied, facts::LogRecovered, facts::LogTruncated,
-                                     facts::VotesRecovered, facts::ValueRecovered, facts::ValueAccepted,
-                                     facts::SnapshotTaken, facts::SnapshotRestored, facts::UpdatesRecovered>;
+  using OptionalFacts =
+      std::variant<facts::EntryApplied, facts::LogRecovered, facts::LogTruncated, facts::VotesRecovered,
+                   facts::ValueRecovered, facts::ValueAccepted, facts::SnapshotTaken, facts::SnapshotRestored,
+                   facts::UpdatesRecovered, facts::SpanDiscarded>;
 
   struct Applications {
     Column emitted;       // counts exact duplicates; excludes spans lost in a crash
@@ -62,7 +64,12 @@ struct TraceCompleteness {
   facts::TimeToSettle settle;
   std::optional<ClosingPhase> closing;
   PipelineView pipeline;
+  OversizedRetries oversized;
 
+  Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
+    oversized.On(node, f, settle, logs);
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId /*node*/, const facts::BehindPrograms& f) {
     pipeline.programs = f;
     return Ruling::Noted();
@@ -208,7 +215,7 @@ struct TraceCompleteness {
     if (waiting > 0 && owed) {
       const std::string problem = std::to_string(waiting) + " spans are neither confirmed nor dropped at the end";
       rulings.push_back(Served() > 0 ? JudgeSlow(settle, problem, 2 * waiting, Served())
-                                     : JudgeWaiting(settle, "exporters", problem));
+                                     : oversized.Excuse(JudgeWaiting(settle, "exporters", problem), problem));
     }
     if (pipeline.programs.nodes > 0) rulings.push_back(JudgePrograms(index));
     return rulings;
