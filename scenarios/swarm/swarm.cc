@@ -62,6 +62,19 @@ Duration GivenExtraDelay(const faultline::scenarios::Cluster& cluster) {
          std::max(TypicalOf(cluster.clients().latency()), TypicalOf(cluster.exports().latency()));
 }
 
+// The least skew that the scenario's assemblers and `expect.max_clock_skew` tolerate.
+std::optional<Duration> SkewAllowedBy(const Scenario& scenario) {
+  constexpr Duration kOfAssembler = 1s;  // by default
+  std::optional<Duration> least;
+  if (const auto expected = core::ParseDuration(scenario.expect().max_clock_skew()); expected.ok()) least = *expected;
+  for (const auto& tier : scenario.traces().tiers()) {
+    if (!tier.has_assemble()) continue;
+    least = std::min(least.value_or(Duration::max()),
+                     core::ParseDuration(tier.assemble().max_clock_skew()).value_or(kOfAssembler));
+  }
+  return least;
+}
+
 class Swarm {
  public:
   Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
@@ -301,6 +314,13 @@ void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
   clock.set_offset(draw.OneOf(std::array{"0s", "1ms", "100ms", "5s"}));
   clock.set_drift(draw.OneOf(std::array{"0ppm", "50ppm", "200ppm", "500ppm"}));
   if (draw.Chance(30)) clock.set_timer_slack("bimodal 0s..1ms slow 0.1% 10ms..100ms");
+  if (const std::optional<Duration> skew = SkewAllowedBy(given_)) {
+    // Two clocks differ by twice the offset. The rest of the tolerance is for a minute of the largest drift.
+    constexpr Duration kForDrift = 100ms;
+    const Duration offset = core::ParseDuration(clock.offset()).value_or(0s);
+    clock.set_offset(core::FormatDuration(std::clamp<Duration>((*skew - kForDrift) / 2, 0s, offset)));
+    if (*skew < kForDrift) clock.clear_drift();
+  }
 }
 
 // Collectors only write. Clients also read and give orders, which reaches more code. So most runs have clients.
@@ -322,6 +342,11 @@ void Swarm::DrawStorm() {
       scenario_.swarm().tiers() && scenario_.faults().empty() ? 18s : 10s;  // for several restarts in a row
   if (scales_)
     drawn = draw.Chance(15) ? draw.Length(timeout_, 10 * timeout_) : draw.Length(15 * timeout_, 80 * timeout_);
+  // The given faults were validated with the default storm.
+  constexpr Duration kDefaultStorm = 30s;
+  const auto is_later = [&](const auto& fault) { return core::ParseDuration(fault.at()).value_or(0s) > drawn; };
+  if (std::ranges::any_of(given_.faults(), is_later) || core::ParseDuration(run.warm_up()).value_or(0s) >= drawn)
+    drawn = kDefaultStorm;
   if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));
   storm_ = std::max<Duration>(core::ParseDuration(run.duration()).value_or(drawn), 1ms);
   const Duration warm_up = features_.Has(SwarmFeature::kCalmStart) ? storm_ / 2 : std::min(timeout_, storm_ / 10);

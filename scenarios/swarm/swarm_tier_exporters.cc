@@ -170,6 +170,8 @@ RequestBound DrawTierExporter(Stream& draw, const TierConditions& conditions, Re
 void DrawFailover(Stream& draw, faultline::scenarios::Tier& tier) {
   if (tier.exporters_size() != 1 || tier.exporters(0).sending_queue().block_on_overflow()) return;
   faultline::scenarios::Tier::Exporter& primary = *tier.mutable_exporters(0);
+  // Only a caller that waits sees the errors of the next hop.
+  if (!draw.Chance(swarm_tier_exporters::HoldsCallers(primary) ? 60 : 15)) return;
   *tier.add_exporters() = primary;
   tier.mutable_exporters(1)->set_standby(true);
   if (draw.Chance(50)) primary.set_type(primary.type().empty() ? "otlp_http" : "otlp");

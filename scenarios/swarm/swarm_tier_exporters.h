@@ -20,7 +20,7 @@ struct RequestBound {
 RequestBound DrawTierExporter(Stream& draw, const TierConditions& conditions, RequestBound offered,
                               faultline::scenarios::Tier& tier, faultline::scenarios::Tier* receiver);
 
-// Gives the tier's only exporter a standby, and a reason to need it: a small queue, or no retries.
+// May give the tier's only exporter a standby, and a reason to need it: a small queue, or no retries.
 void DrawFailover(Stream& draw, faultline::scenarios::Tier& tier);
 
 // Gives more time to the senders of a tier that lets them wait. Otherwise each export could time out just before its

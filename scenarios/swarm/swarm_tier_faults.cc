@@ -25,6 +25,8 @@ bool Allows(const Scenario& scenario, std::string_view kind) {
   return std::ranges::count(scenario.swarm().without(), kind) == 0;
 }
 
+std::uint32_t NodesOf(const Tier& tier) { return std::max(tier.nodes(), 1U); }  // one by default
+
 // Whether the scenario has no faults of its own, and the tiers' links lose nothing.
 bool IsCalm(const Scenario& scenario) {
   const faultline::scenarios::Link& link = scenario.cluster().network();
@@ -150,7 +152,7 @@ class Storm {
     std::vector<Duration> times;
     for (std::uint32_t turn = 0; turn < kMostTurns; ++turn) {
       times.push_back(first + turn * (lasts + gap));
-      const std::string target = "tier:" + tier.name() + "/" + std::to_string(turn % tier.nodes());
+      const std::string target = "tier:" + tier.name() + "/" + std::to_string(turn % NodesOf(tier));
       AddWindow("shutdown", times.back(), lasts, target, {{"deadline", core::FormatDuration(lasts)}});
     }
     return times;
@@ -166,7 +168,7 @@ class Storm {
       return AddWindow("wipe", draw_.Length(3s, 6s), 1s, member + "0");
     }
     int first = 0;
-    for (const Tier& tier : tiers()) first += &tier == &store ? 0 : static_cast<int>(tier.nodes());
+    for (const Tier& tier : tiers()) first += &tier == &store ? 0 : static_cast<int>(NodesOf(tier));
     const std::string& region = scenario_.cluster().regions(first % scenario_.cluster().regions_size()).name();
     AddWindow("partition", 1s, 6s, "zone:" + region, {{"own_clients", "true"}});
     AddWindow("wipe", draw_.Length(3s, 6s), 1s, "tier:" + store.name() + "/" + region);

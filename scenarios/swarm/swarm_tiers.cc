@@ -46,7 +46,7 @@ class TierDrawer {
       if (place == 0 && archive != nullptr) DrawTierExporter(draw_, conditions_, offered, tier, archive);
     }
     if (draw_.Chance(10)) gateway.mutable_store();
-    if (draw_.Chance(15)) DrawFailover(draw_, gateway);
+    DrawFailover(draw_, gateway);
     ExtendTierTimeouts(conditions_.timeout, traces_);
   }
 
