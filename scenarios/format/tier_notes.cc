@@ -72,12 +72,23 @@ bool OnlyGenerates(const Scenario& scenario) {
   return scenario.traces().source().empty() && scenario.traces().has_generated();
 }
 
+// A swarm may draw failures and rich spans.
+bool NoSpanFails(const Scenario& scenario) {
+  return OnlyGenerates(scenario) && !scenario.has_swarm() && scenario.traces().generated().failed_traces().empty();
+}
+
+// Attributes, and members of the tracestate (protocols/tracing/span_details.cc, protocols/collector/calls.cc).
+bool MayGenerateKey(const Scenario& scenario, const std::string& key) {
+  if (key == "service.name" || key == "entry") return true;
+  const bool is_detail = key == "route" || key == "items" || key == "cached" || key.starts_with("hop");
+  return is_detail && (scenario.traces().generated().rich() || scenario.has_swarm());
+}
+
 void Check(const Typed<Tier::Policies>& policies, const tiers::Policies& used, const Scenario& scenario) {
   if (policies->always_sample()) policies.NoEffect({"probabilistic"}, "every trace is kept");
   if (used.probability == sim::Ratio::kBillion)
     return policies.NoEffect({"latency", "status_code"}, "every trace is kept");
-  if (used.errors && OnlyGenerates(scenario) && scenario.traces().generated().failed_traces().empty())
-    policies.Note({"status_code"}, kNoSpanFails);
+  if (used.errors && NoSpanFails(scenario)) policies.Note({"status_code"}, kNoSpanFails);
 }
 
 void Check(const Typed<Tier::Policy>& policy, const Scenario& scenario) {
@@ -85,8 +96,8 @@ void Check(const Typed<Tier::Policy>& policy, const Scenario& scenario) {
     Check(policy.In(FieldReader::Element("sub_policy", i), policy->sub_policy(i)), scenario);
   if (!OnlyGenerates(scenario)) return;
   const bool only_errors = policy->status_codes_size() == 1 && policy->status_codes(0) == "ERROR";
-  if (only_errors && scenario.traces().generated().failed_traces().empty()) policy.Note({"status_codes"}, kNoSpanFails);
-  if (policy->matches().empty() && policy->key() != "service.name")
+  if (only_errors && NoSpanFails(scenario)) policy.Note({"status_codes"}, kNoSpanFails);
+  if (policy->matches().empty() && !MayGenerateKey(scenario, policy->key()))
     policy.Note({"key"}, "is in no generated span; set matches to the share of traces that match");
 }
 

@@ -207,7 +207,7 @@ class SpanFollower {
     span.unrestored.erase(node_);
     if (f.acknowledged) return void(Tell(span, "acknowledges"));
     if (processes_[node_].started == event_) return void(Tell(span, "reads", " back from its disk"));
-    Tell(span, "takes", ", but tells the sender to retry");
+    Tell(span, "takes", ", without acknowledging it yet");
   }
   void Note(const facts::SpanForwarded& f, Span& span) {
     span.holders.erase(node_);
