@@ -257,7 +257,39 @@ TEST_F(Witness, ACampaignThatLosesEverySpanIsInconclusive) {
   EXPECT_THAT(Exits(2, "merge merged both"), names_it);
   Exits(0, "fuzz useful.txtpb --explore --runs 4");
   EXPECT_THAT(Exits(2, "run useless.txtpb --set swarm.explore=true --set expect.pooled=true --seeds 1..4"),
-              HasSubstr("every run lost every span"));
+              HasSubstr("every run lost spans, and stored none"));
+}
+
+TEST_F(Witness, ASamplerDoesNotHideThatNothingIsStored) {
+  Write("useless.txtpb",
+        "traces { generated { services: 3 } tiers { name: 'g' tail_sampling { policies { probabilistic: '50%' } } } "
+        "tiers { name: 'h' max_span_size: 10 } }");
+  EXPECT_THAT(Exits(2, "fuzz useless.txtpb --explore --runs 6"), HasSubstr("no evidence"));
+}
+
+TEST_F(Witness, ExploringBlamesNoInnocentScenario) {
+  const std::string traces = "traces { generated { services: 3 } tiers { name: 'g' ";
+  for (const std::string& text : {traces + "tail_sampling { hand_over: true } } }", traces + "assemble {} } }",
+                                  traces + "} } faults { kind: 'crash' at: '15s' lasts: '1s' }"}) {
+    Write("innocent.txtpb", text);
+    EXPECT_THAT(Exits(0, "fuzz innocent.txtpb --explore --runs 12"), HasSubstr(" 0 violated")) << text;
+  }
+}
+
+TEST_F(Witness, NoNoteDeniesWhatSpansMayHave) {
+  Write("keys.txtpb",
+        "traces { generated { services: 3 rich: true } tiers { name: 'g' tail_sampling { decision_wait: '1s' "
+        "policy { type: 'numeric_attribute' key: 'items' min_value: '5' } policy { type: 'status_code' status_codes: "
+        "'ERROR' } } } }");
+  EXPECT_THAT(Exits(0, "run keys.txtpb --set swarm.explore=true --set expect.pooled=true"),
+              testing::Not(HasSubstr("no generated span")));
+}
+
+TEST_F(Witness, ARequestThatNeverFitsItsQueueIsUndecided) {
+  Write("large.txtpb",
+        "traces { generated { services: 3 } tiers { name: 'g' exporters { sending_queue { sizer: 'items' queue_size: "
+        "60 } } } }");
+  EXPECT_THAT(Exits(2, "run large.txtpb"), HasSubstr("larger than its queue_size"));
 }
 
 TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
@@ -312,6 +344,7 @@ TEST_F(Witness, NamesTheWantedTracesThatADecisionCameTooEarlyFor) {
   EXPECT_EQ(hasty.traces.decided_too_early, patient.traces.whole);
   ASSERT_FALSE(hasty.decided_too_early.empty());
   EXPECT_THAT(Exits(2, "run late.txtpb"), HasSubstr("such as " + hasty.decided_too_early.front()));
+  EXPECT_THAT(Exits(2, "fuzz late.txtpb --runs 2"), HasSubstr("too early "));
 }
 
 TEST(ReadContext, AcceptsOnlyValidHeaders) {

@@ -233,7 +233,7 @@ void RunSession::ShowProgress() {
 // `pooled` allows one run to make no checks of an invariant, or to lose every span, but not all runs. Empty: no doubt.
 std::string RunSession::DoubtAboutPool() const {
   if (!plan_.pooled || !many() || summary_.violated + summary_.excused >= summary_.runs) return "";
-  if (summary_.spans.runs == summary_.runs && summary_.spans.AreAllLost()) return "every run lost every span";
+  if (summary_.lost_all == summary_.runs) return "every run lost spans, and stored none";
   const std::vector<std::string> unchecked = summary_.NeverChecked();
   return unchecked.empty() ? "" : "no run checked " + absl::StrJoin(unchecked, ", ");
 }

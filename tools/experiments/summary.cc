@@ -82,6 +82,7 @@ void Summary::Add(const sim::Report& report) {
   if (report.transactions)
     AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
+  lost_all += LostAllItKept(report) ? 1 : 0;
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);

@@ -69,6 +69,10 @@ std::optional<sim::Shortfall> FallsShort(const sim::Plan& plan, const sim::Repor
   return shortfall;
 }
 
+bool StoredAny(const sim::SpanCounts& spans, const sim::Report& report) {
+  return spans.stored + (report.tiers ? report.tiers->destinations.front().stored : spans.acknowledged) > 0;
+}
+
 // A cluster that does nothing keeps every safety invariant. Empty: this one did something.
 std::string WhyIdle(const sim::Plan& plan, const sim::Report& report, const programs::Demands& demands) {
   const bool takes_requests = report.requests && std::ranges::any_of(report.monitors, AwaitsAnswers);
@@ -76,7 +80,7 @@ std::string WhyIdle(const sim::Plan& plan, const sim::Report& report, const prog
   if (!demands.why_idle.empty()) return demands.why_idle;
   if (!report.spans) return "";
   const sim::SpanCounts& spans = *report.spans;
-  if (spans.stored + (report.tiers ? report.tiers->destinations.front().stored : spans.acknowledged) > 0) return "";
+  if (StoredAny(spans, report)) return "";
   // Samplers may drop every span. In one of many runs, there may be none, or faults may destroy the few that there are.
   const bool sampled = spans.dropped.contains("sampled_out");
   const bool by_chance =
@@ -175,6 +179,10 @@ const sim::Shortfall* ShortfallOf(const sim::Report& report, const std::string& 
 
 bool IsWaived(const sim::Report& report, const sim::MonitorReport& monitor) {
   return monitor.no_occasion && ShortfallOf(report, monitor.name) == nullptr;
+}
+
+bool LostAllItKept(const sim::Report& report) {
+  return report.spans && report.spans->lost > 0 && !StoredAny(*report.spans, report);
 }
 
 std::string Unfinished(const sim::Report& report) {

@@ -47,6 +47,9 @@ std::string Unfinished(const sim::Report& report);
 // That, or else the first shortfall. Empty if the run is as expected, or not inconclusive.
 std::string DoubtAbout(const sim::Report& report);
 
+// Whether the run lost spans and stored none. Samplers may have dropped the others.
+bool LostAllItKept(const sim::Report& report);
+
 // Whether the run's first violation was of this monitor. False if the run could not be made.
 inline bool Violates(const sim::Report& report, const std::string& monitor) {
   return report.violation && report.violation->monitor == monitor;

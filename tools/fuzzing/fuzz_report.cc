@@ -236,13 +236,17 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
             " runs without the violation that their scenario expects\n";
   for (const std::string& target : results.UselessTargets()) {
     text += "  " + style.Doubtful("no evidence") + " " + scenarios::Printable(target) +
-            " lost every span in each run that passed\n";
+            " lost spans and stored none, in each run that passed\n";
   }
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
   for (const auto& [reason, runs] : results.unsupported)
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
   text += AssertionLines(results.assertions) + SpanLines(results.spans, nullptr);
+  if (results.decided_too_early > 0) {
+    text += "  too early   " + Count(results.decided_too_early, "trace") +
+            " dropped before the span for which a policy wants them; `run --seeds` names some\n";
+  }
   text += "  repeated    " + Grouped(results.repeated) + " runs, to the same digests\n";
   if (results.skipped > 0)
     text += "  skipped     " + Count(results.skipped, "seed") + " with faults that keep showing a known symptom\n";
@@ -284,6 +288,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
     WriteNames(out, "untried_settings", untried->settings);
   }
   if (const auto useless = results.UselessTargets(); !useless.empty()) WriteNames(out, "lost_every_span", useless);
+  if (results.decided_too_early > 0) out.Whole("decided_too_early", results.decided_too_early);
   out.EndObject();
   return out.Take() + "\n";
 }

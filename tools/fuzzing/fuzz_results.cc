@@ -7,6 +7,7 @@
 
 #include "scenarios/format/text.h"
 #include "sim/programs/report.h"
+#include "tools/experiments/verdict.h"
 #include "tools/fuzzing/fuzz.pb.h"
 
 namespace tools {
@@ -151,6 +152,7 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   if (!programs.unsupported.empty()) ++unsupported[scenarios::Printable(programs.unsupported)];
   sim::AddAssertionCounts(programs.assertions, assertions);
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
+  if (report.tiers) decided_too_early += report.tiers->traces.decided_too_early;
   digests = Sum(digests, report.digest);
   for (const sim::MonitorReport& monitor : report.monitors) {
     Judged& total = judged[monitor.name];
@@ -172,7 +174,7 @@ void FuzzResults::AddToTarget(const std::string& target, const std::string& expe
   if (report.violation && !report.as_expected) traits[{target, report.violation->monitor}].Add(report);
   if (report.outcome == sim::Outcome::kHolds) {
     traits[{target, ""}].Add(report);
-    if (report.spans && SpanTotals::Of(*report.spans).AreAllLost()) ++lost_all[target];
+    if (LostAllItKept(report)) ++lost_all[target];
   }
   if (expected.empty()) return;
   Canary& canary = canaries[{target, expected}];
@@ -233,6 +235,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
   proto.set_inconclusive(results.inconclusive);
   proto.set_missed(results.missed);
   proto.set_skipped(results.skipped);
+  proto.set_decided_too_early(results.decided_too_early);
   proto.set_repeated_runs(results.repeated);
   proto.set_digests(core::ToHex(results.digests));
   for (const auto& [name, total] : results.judged) {
@@ -317,6 +320,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   results.inconclusive = proto.inconclusive();
   results.missed = proto.missed();
   results.skipped = proto.skipped();
+  results.decided_too_early = proto.decided_too_early();
   results.repeated = proto.repeated_runs();
   const absl::StatusOr<core::Fingerprint> digests = FromHex(proto.digests());
   if (!digests.ok()) return absl::InvalidArgumentError(where.Error("digests", std::string(digests.status().message())));
@@ -377,6 +381,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   joined.inconclusive += b.inconclusive;
   joined.missed += b.missed;
   joined.skipped += b.skipped;
+  joined.decided_too_early += b.decided_too_early;
   joined.repeated += b.repeated;
   joined.digests = Sum(a.digests, b.digests);
   for (const auto& [name, total] : b.judged) {

@@ -80,12 +80,13 @@ struct FuzzResults {
   sim::AssertionCounts assertions{};
   SpanTotals spans{};
   std::uint64_t skipped = 0;                        // seeds, which are not among `runs`; see repeat_rates.h
-  std::map<std::string, std::uint64_t> lost_all{};  // by target: the runs that passed, and lost every span
+  std::map<std::string, std::uint64_t> lost_all{};  // by target: the runs that passed, but lost spans and stored none
+  std::uint64_t decided_too_early = 0;              // traces
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.
   void AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report);
-  // The targets that passed several runs, and lost every span in each. Faults may destroy the few spans of one run, but
+  // The targets that passed several runs, and stored no span in any. Faults may destroy the few spans of one run, but
   // such a target has shown nothing.
   [[nodiscard]] std::vector<std::string> UselessTargets() const;
   // The numbers of the shrunk runs of a kind, in ascending order.

@@ -29,8 +29,6 @@ struct SpanTotals {
             run.most_early};
   }
 
-  [[nodiscard]] bool AreAllLost() const { return lost > 0 && lost == spans; }
-
   void Add(const SpanTotals& other) {
     runs += other.runs;
     runs_with_loss += other.runs_with_loss;
