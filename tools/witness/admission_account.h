@@ -45,7 +45,8 @@ class AdmissionAccount {
   }
   void FailedPermanently(bool caller_waits) {
     may_pass_on_error_ = true;
-    owes_error_ |= caller_waits && CallersAreSenders();
+    owes_error_ |=
+        caller_waits && CallersAreSenders() && std::ranges::none_of(tier_->exporters, &tiers::ExporterConfig::standby);
   }
   // Call it when no exporter holds a caller. A sender that is not told of a failure forgets its spans, and one that is
   // not told of a permanent error retries (OTLP specification, "Failures").
@@ -95,11 +96,8 @@ class AdmissionAccount {
   }
 
  private:
-  // Without a processor or a standby, the caller of an exporter is the sender itself.
-  [[nodiscard]] bool CallersAreSenders() const {
-    return !tier_->decides() && !tier_->batch &&
-           std::ranges::none_of(tier_->exporters, &tiers::ExporterConfig::standby);
-  }
+  // Without a processor, the caller of an exporter is the sender itself.
+  [[nodiscard]] bool CallersAreSenders() const { return !tier_->decides() && !tier_->batch; }
   // Each failed export has at least one failed span of its own.
   void PassOnFailure(const Moment& moment) {
     moment.Tell(facts::RefusalSeen{false, {Ground::kFailedExporter, failed_}});

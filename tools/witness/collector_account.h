@@ -93,6 +93,12 @@ class CollectorAccount {
     return exporter + 1 < tier_->exporters.size() && tier_->exporters[exporter + 1].standby;
   }
 
+  // For a failure in a queue that callers enter. A rerouted request has no caller.
+  [[nodiscard]] bool FailsCaller(const facts::QueueChanged& f, const QueueAccount& queue) const {
+    if (f.exporter >= tier_->exporters.size() || !StandbyAccount::CanFollow(tier_->exporters[f.exporter])) return false;
+    return f.change == facts::QueueChanged::Change::kRejected || queue.CallersWait();
+  }
+
   // The queues that the callers of this exporter enter.
   [[nodiscard]] std::span<const QueueAccount> EntranceOf(std::uint32_t exporter) const {
     const std::size_t end = first_queues_[exporter + 1];
@@ -118,8 +124,8 @@ class CollectorAccount {
     if (f.failure && f.failure != DiscardReason::kOutOfMemory) {
       Explain(*f.failure, f.spans, queue.GroundOf(f, moment), moment);
       if (f.failure == DiscardReason::kRefused || f.failure == DiscardReason::kTooLarge)
-        admission_.FailedPermanently(f.change == facts::QueueChanged::Change::kEnded && queue.AnswersCaller(f));
-      if (!HasStandby(f.exporter)) admission_.Failed(f.spans, queue.AnswersCaller(f));
+        admission_.FailedPermanently(queue.AnswersCaller(f));
+      if (!HasStandby(f.exporter)) admission_.Failed(f.spans, !is_behind_outer && FailsCaller(f, queue));
       if (is_behind_outer) queues_[first_queues_[f.exporter + 1U] - 1].MemberFailed(*f.failure);
     }
     for (StandbyAccount& standby : standbys_) {

@@ -28,10 +28,9 @@ class QueueAccount {
   [[nodiscard]] bool CallersWait() const { return !config_->enabled || config_->wait_for_result; }
   [[nodiscard]] bool HoldsCaller() const { return offered_ > 0 || (CallersWait() && !places_.empty()); }
 
-  // Whether this end or rejection of a request is its caller's result. A merged request has no deadline.
+  // Whether this end of a request is all of its caller's result. A merged request has no deadline.
   [[nodiscard]] bool AnswersCaller(const facts::QueueChanged& f) const {
-    const LocalTime deadline = f.change == Change::kRejected ? f.deadline : DeadlineOf(f);
-    return deadline != kNever && !role_.member && !role_.is_outer;
+    return f.change == Change::kEnded && DeadlineOf(f) != kNever && !role_.member && !role_.is_outer;
   }
 
   void Receive(const Answer& answer, const Moment& moment) {
