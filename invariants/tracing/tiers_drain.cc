@@ -4,7 +4,7 @@
 #include "invariants/invariant.h"
 #include "invariants/settle_time.h"
 #include "invariants/span_ledger.h"
-#include "invariants/tracing/oversized_retries.h"
+#include "invariants/tracing/hopeless_retries.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/pool.h"
 
@@ -19,10 +19,10 @@ struct TiersDrain {
   facts::TimeToSettle settle;
   bool has_core{};             // without a core, the backend accepts nothing
   std::uint64_t at_closing{};  // spans in flight when the closing phase began
-  OversizedRetries oversized;
+  HopelessRetries hopeless;
 
   Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
-    oversized.On(node, f, settle, logs);
+    hopeless.On(node, f, settle, logs);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::TimeToSettle& f) {
@@ -55,7 +55,7 @@ struct TiersDrain {
         core::Texts(node, " holds ", level.owed, " spans at the end, ", level.undecided, " of them undecided");
     const std::uint64_t left = InFlight(ledger);
     if (left < at_closing) return JudgeSlow(settle, problem, left, at_closing - left);
-    return oversized.Excuse(JudgeWaiting(settle, "tiers", problem), problem);
+    return hopeless.Excuse(JudgeWaiting(settle, "tiers", problem), problem);
   }
   // Spans that some node has yet to pass on. Unlike the sum of the levels, this does not change while spans circle.
   static std::uint64_t InFlight(const SpanLedger& ledger) {

@@ -23,9 +23,9 @@
 #include "invariants/pipeline_view.h"
 #include "invariants/settle_time.h"
 #include "invariants/span_ledger.h"
+#include "invariants/tracing/hopeless_retries.h"
 #include "invariants/tracing/last_copies.h"
 #include "invariants/tracing/overdue_spans.h"
-#include "invariants/tracing/oversized_retries.h"
 #include "protocols/core/facts/paxos_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -64,10 +64,10 @@ struct TraceCompleteness {
   facts::TimeToSettle settle;
   std::optional<ClosingPhase> closing;
   PipelineView pipeline;
-  OversizedRetries oversized;
+  HopelessRetries hopeless;
 
   Ruling On(core::NodeId node, const facts::SpanDiscarded& f, const LogViews& logs) {
-    oversized.On(node, f, settle, logs);
+    hopeless.On(node, f, settle, logs);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId /*node*/, const facts::BehindPrograms& f) {
@@ -215,7 +215,7 @@ struct TraceCompleteness {
     if (waiting > 0 && owed) {
       const std::string problem = std::to_string(waiting) + " spans are neither confirmed nor dropped at the end";
       rulings.push_back(Served() > 0 ? JudgeSlow(settle, problem, 2 * waiting, Served())
-                                     : oversized.Excuse(JudgeWaiting(settle, "exporters", problem), problem));
+                                     : hopeless.Excuse(JudgeWaiting(settle, "exporters", problem), problem));
     }
     if (pipeline.programs.nodes > 0) rulings.push_back(JudgePrograms(index));
     return rulings;
