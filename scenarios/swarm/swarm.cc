@@ -158,7 +158,7 @@ void Swarm::DrawCluster() {
   // A guarantee that assumes a bound on drift is closest to breaking at that bound.
   constexpr std::uint32_t kMostPerMillion = 100'000;
   const std::uint32_t bound = std::min(needs_.drift.value_or(0), kMostPerMillion);
-  if (!given_.cluster().clock().drift().empty() || protocol_.is_compared || bound == 0) return;
+  if (!given_.cluster().clock().drift().empty() || protocol_.is_compared || bound == 0 || SkewAllowedBy(given_)) return;
   if (Of("drift").Chance(50) || bound <= ClocksAreOff())
     cluster.mutable_clock()->set_drift(std::to_string(bound - 1) + "ppm");
 }
@@ -315,11 +315,10 @@ void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
   clock.set_drift(draw.OneOf(std::array{"0ppm", "50ppm", "200ppm", "500ppm"}));
   if (draw.Chance(30)) clock.set_timer_slack("bimodal 0s..1ms slow 0.1% 10ms..100ms");
   if (const std::optional<Duration> skew = SkewAllowedBy(given_)) {
-    // Two clocks differ by twice the offset. The rest of the tolerance is for a minute of the largest drift.
-    constexpr Duration kForDrift = 100ms;
+    // Two clocks differ by up to twice the offset, and drift would add to that without a bound.
     const Duration offset = core::ParseDuration(clock.offset()).value_or(0s);
-    clock.set_offset(core::FormatDuration(std::clamp<Duration>((*skew - kForDrift) / 2, 0s, offset)));
-    if (*skew < kForDrift) clock.clear_drift();
+    clock.set_offset(core::FormatDuration(std::clamp<Duration>(*skew / 2 - 1ms, 0s, offset)));
+    clock.clear_drift();
   }
 }
 
@@ -344,7 +343,10 @@ void Swarm::DrawStorm() {
     drawn = draw.Chance(15) ? draw.Length(timeout_, 10 * timeout_) : draw.Length(15 * timeout_, 80 * timeout_);
   // The given faults were validated with the default storm.
   constexpr Duration kDefaultStorm = 30s;
-  const auto is_later = [&](const auto& fault) { return core::ParseDuration(fault.at()).value_or(0s) > drawn; };
+  const auto is_later = [&](const auto& fault) {
+    return std::max(core::ParseDuration(fault.at()).value_or(0s),
+                    ParseLatency(fault.every()).value_or(sim::Latency{}).min) >= drawn;
+  };
   if (std::ranges::any_of(given_.faults(), is_later) || core::ParseDuration(run.warm_up()).value_or(0s) >= drawn)
     drawn = kDefaultStorm;
   if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));

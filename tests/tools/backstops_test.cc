@@ -122,7 +122,7 @@ TEST(TimeBounds, AllowForALateCopyThatHoldsUpAFifoLink) {
     auto scenario = scenarios::ParseScenario(
         R"(cluster { nodes: 3 network { fifo: true } } workload { clients: 3 }
            faults { kind: "packet_duplication" at: "2s" lasts: "1s" targets: "all" params { key: "after" value: "60s" } })",
-        {.name = "late", .file = "late", .folder = ""}, {"cluster.protocol=" + protocol});
+        {.name = "late", .file = "late", .folder = ""}, std::vector{"cluster.protocol=" + protocol});
     const sim::Report report = tools::Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
     EXPECT_EQ(report.outcome, sim::Outcome::kHolds) << protocol;
   }

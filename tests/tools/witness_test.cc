@@ -192,6 +192,14 @@ TEST_F(Witness, AStandbyGetsExactlyTheFailedRequests) {
   EXPECT_THAT(waiting("<true|false>"), HasSubstr("its standby did not get"));
 }
 
+TEST_F(Witness, AFailureReachesTheSenderOnlyIfNoStandbyTakesTheSpans) {
+  const std::string no_retries = "exporters { retry_on_failure { enabled: false } sending_queue { ";
+  EXPECT_THAT(InTier(kLimits, no_retries + "wait_for_result: <true|false> batch {} } }", kDown),
+              HasSubstr("was not told of"));
+  EXPECT_THAT(InTier(kLoss, no_retries + "enabled: false } } <exporters { standby: true }|>", kDown),
+              HasSubstr("refused an export"));
+}
+
 TEST_F(Witness, ASpanIsJudgedEvenIfItsDamageGetsItSampledOut) {
   EXPECT_THAT(Deviating("span-integrity",
                         "generated { failed_traces: '<50|0>%' } "
@@ -276,6 +284,17 @@ TEST_F(Witness, ExploringBlamesNoInnocentScenario) {
   }
 }
 
+TEST_F(Witness, ASwarmLeavesTimeForAGivenFaultAndRespectsASmallSkew) {
+  Write("rare.txtpb",
+        "cluster { protocol: 'raft' } workload { clients: 3 } swarm {} faults { kind: 'crash' every: '15s' lasts: '1s' "
+        "}");
+  EXPECT_THAT(Exits(0, "run rare.txtpb --set expect.pooled=true --verbose"), HasSubstr(R"(duration: "30s")"));
+  Write("skew.txtpb",
+        "traces { generated { services: 3 } tiers { name: 'g' assemble { max_clock_skew: '100ms' } } } run { duration: "
+        "'150s' }");
+  Exits(0, "fuzz skew.txtpb --explore --seeds 6..6");
+}
+
 TEST_F(Witness, NoNoteDeniesWhatSpansMayHave) {
   Write("keys.txtpb",
         "traces { generated { services: 3 rich: true } tiers { name: 'g' tail_sampling { decision_wait: '1s' "
@@ -290,6 +309,10 @@ TEST_F(Witness, ARequestThatNeverFitsItsQueueIsUndecided) {
         "traces { generated { services: 3 } tiers { name: 'g' exporters { sending_queue { sizer: 'items' queue_size: "
         "60 } } } }");
   EXPECT_THAT(Exits(2, "run large.txtpb"), HasSubstr("larger than its queue_size"));
+  Write("shared.txtpb",
+        "traces { generated { services: 3 } tiers { name: 'a' like: 'collector' exporters { type: 'load_balancing' "
+        "protocol { otlp { sending_queue { storage: 'file_storage' } } } } } tiers { name: 'b' nodes: 2 } }");
+  EXPECT_THAT(Exits(2, "run shared.txtpb"), HasSubstr("can never take"));
 }
 
 TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
