@@ -19,6 +19,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "tools/experiments/experiment.h"
+#include "tools/experiments/verdict.h"
 
 namespace tools::backstops_test {
 namespace {
@@ -124,7 +125,8 @@ TEST(TimeBounds, AllowForALateCopyThatHoldsUpAFifoLink) {
            faults { kind: "packet_duplication" at: "2s" lasts: "1s" targets: "all" params { key: "after" value: "60s" } })",
         {.name = "late", .file = "late", .folder = ""}, std::vector{"cluster.protocol=" + protocol});
     const sim::Report report = tools::Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
-    EXPECT_EQ(report.outcome, sim::Outcome::kHolds) << protocol;
+    EXPECT_FALSE(report.violation.has_value()) << protocol;
+    EXPECT_EQ(Unfinished(report), "") << protocol;
   }
 }
 

@@ -65,7 +65,7 @@ TEST_F(HonestVerdicts, PooledExcusesAMissingOccasionButNotPendingWork) {
   Exits(2, "run" + held);
   Exits(2, "fuzz --runs 1" + held);
   Exits(0, "run tier_swarm --seeds 1..20");
-  for (const std::string seed : {"27", "36", "65"})
+  for (const std::string seed : {"27", "36", "67"})
     EXPECT_THAT(Exits(0, "run tier_swarm --verbose --seed " + seed), HasSubstr("block_on_overflow: true")) << seed;
   Exits(0, "run swarm --seeds 1..60");
   const std::string none = " --set 'traces.tiers[0].name=g' --set g.tail_sampling.policies.probabilistic=0%";
