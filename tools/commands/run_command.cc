@@ -161,7 +161,7 @@ int RunSession::Run() {
   CatchInterrupts();
   const sim::RunExtras extras{.reached = &reached_, .capture = many() ? nullptr : exports_.capture()};
   const CampaignOutcome outcome = RunSeeds(
-      experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = extras},
+      experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = extras, .hashes_draws = !many() || !text()},
       [this](const sim::Report& report) { Hear(report); }, [this] { ShowProgress(); });
   progress_.Clear();
   if (!outcome.status.ok()) {

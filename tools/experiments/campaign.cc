@@ -7,9 +7,11 @@ namespace tools {
 CampaignOutcome RunSeeds(const Experiment& experiment, const CampaignOptions& options,
                          const std::function<void(const sim::Report&)>& each, const std::function<void()>& idle) {
   const auto work = [&](std::uint64_t seed) -> absl::StatusOr<sim::Report> {
-    auto report =
-        Run(experiment,
-            {.seed = seed, .stop = &StopRequested(), .keep_going = options.keep_going, .extras = options.extras});
+    auto report = Run(experiment, {.seed = seed,
+                                   .stop = &StopRequested(),
+                                   .keep_going = options.keep_going,
+                                   .extras = options.extras,
+                                   .hashes_draw = options.hashes_draws});
     if (StopRequested() && report.ok() && !report->cut_short.empty()) return absl::CancelledError();
     return report;
   };

@@ -17,6 +17,7 @@ struct CampaignOptions {
   std::uint32_t jobs = 1;
   bool keep_going = false;  // each run continues after its first violation
   sim::RunExtras extras{};
+  bool hashes_draws = true;  // see RunRequest
 };
 
 // `each` gets every report, in the calling thread; `idle` is called about ten

@@ -264,7 +264,7 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
     if (!drawn.ok()) return drawn.status();
     absl::StatusOr<sim::Report> report = Run(*drawn, request);
     if (report.ok()) {
-      report->configuration = scenarios::ConfigurationOf(drawn->scenario.proto);
+      if (request.hashes_draw) report->configuration = scenarios::ConfigurationOf(drawn->scenario.proto);
       report->drawn = DrawnParameters(drawn->scenario);
     } else if (absl::IsInvalidArgument(report.status())) {
       // A program may refuse a drawn size or setting.

@@ -57,6 +57,7 @@ struct RunRequest {
   RecordedHistory* history = nullptr;  // fill it; requires HasHistory
   sim::RunExtras extras{};
   invariants::Monitor* span_observer = nullptr;  // also receives the facts, with or without traces
+  bool hashes_draw = true;  // fill Report::configuration, for which a swarm's drawn scenario is printed
 };
 
 // Whether the experiment has clients that record their requests and replies.

@@ -78,7 +78,8 @@ void Summary::Add(const sim::Report& report) {
       coverage[cell.kind][role][phase] += cell.victims;
   }
   // A swarm may draw other tiers for each run, whose counts do not add up.
-  if (report.tiers && !report.configuration) AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
+  if (report.tiers && !report.configuration && report.drawn.empty())
+    AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
   if (report.transactions)
     AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));

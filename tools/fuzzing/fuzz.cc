@@ -89,7 +89,8 @@ class Piece {
   // Makes the run. Repeats it to compare digests if the plan selects it, or to confirm a violation by programs.
   [[nodiscard]] absl::StatusOr<sim::Report> RunOnce(std::uint64_t run) const {
     const FuzzTarget& target = plan_.TargetOf(run);
-    const RunRequest request{.seed = plan_.SeedOf(run), .stop = &StopRequested(), .extras = {.confirms = false}};
+    const RunRequest request{
+        .seed = plan_.SeedOf(run), .stop = &StopRequested(), .extras = {.confirms = false}, .hashes_draw = false};
     absl::StatusOr<sim::Report> report = Run(target.experiment, request);
     if (!report.ok()) return report;
     const bool is_unconfirmed = report->violation && !HasSpareRuns(target) && !HasKnownSymptom(target, *report);
