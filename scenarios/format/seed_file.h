@@ -57,6 +57,7 @@ struct LoadedSeed {
   Expected expected;
   std::string shrunk;  // describes the file before shrinking; empty if it was not shrunk
   faultline::scenarios::Platform platform{};
+  faultline::scenarios::Rate rate{};  // no runs: it was not measured
 };
 
 // The part of a report that a seed file keeps.
