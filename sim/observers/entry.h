@@ -19,6 +19,12 @@ struct Phrase {
   bool is_level = false;  // a later count replaces an earlier one, and is not added to it
 };
 
+// The detail of a journal's sync in a timeline.
+struct SyncDetail {
+  std::uint64_t began = 0;     // event
+  std::uint64_t replaced = 0;  // this many records are obsolete now, since a checkpoint has become durable
+};
+
 struct Entry {
   // The comments name the fields that a kind has besides `node`.
   enum class Kind : std::uint8_t {
@@ -33,7 +39,7 @@ struct Entry {
     kTimesOut,  // request, with only its client
     kTimer,     // content
     kFact,      // type, content; or type, phrase, count
-    kSynced,    // count
+    kSynced,    // count, detail
     kSyncFails,
     kFileSynced,     // file, count
     kFileSyncFails,  // file
@@ -65,7 +71,7 @@ struct Entry {
   std::uint64_t total = 0;
   std::string_view type{};
   std::string content{};  // the text of a value
-  std::any detail{};      // only of machines (machine_node.h): a copy of that value, or a program's act
+  std::any detail{};      // a SyncDetail; or, of machines (machine_node.h), a copy of that value or a program's act
   const Phrase* phrase = nullptr;
 
   [[nodiscard]] bool is_delivery() const {

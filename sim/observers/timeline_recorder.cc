@@ -110,7 +110,8 @@ TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const Timeline
       last_event_(options.whole ? 0 : last_event),
       led_(shape.nodes),
       states_(shape.nodes),
-      known_(shape.nodes) {
+      known_(shape.nodes),
+      journals_(shape.nodes) {
   engine_.KeepPackets();
   // A picture limits its run to the known length.
   constexpr std::uint64_t kMostReserved = 2'100'000;
@@ -133,6 +134,7 @@ void TimelineRecorder::Note() {
   const auto [first, last] = everywhere ? std::pair{std::uint32_t{0}, timeline_.nodes} : engine_.touched();
   for (std::uint32_t node = first; node < last; ++node) {
     NoteState(node);
+    NoteJournal(node);
     if (event() >= timeline_.changes_from && watched_.crashed != node) NoteFields(node);
   }
   if (timeline_.events.back().kind == Timeline::Kind::kFault) {
@@ -173,6 +175,17 @@ void TimelineRecorder::NoteEvent() {
         {engine_.last_event().kind == kClosing ? Entry::Kind::kClosingBegins : Entry::Kind::kNothing});
   if (!options_.lines) return;
   for (const Entry& entry : noted.entries) noted.lines.push_back(TextOf(entry));
+}
+
+void TimelineRecorder::NoteJournal(std::uint32_t node) {
+  const Disk& disk = engine_.physics().disks[node];
+  KnownJournal& known = journals_[node];
+  for (Entry& entry : timeline_.events.back().entries) {
+    if (entry.kind != Entry::Kind::kSynced || core::Number(entry.node) != node) continue;
+    entry.detail = SyncDetail{known.syncs_since.value_or(event()), disk.first() - std::min(disk.first(), known.first)};
+    known.syncs_since.reset();
+  }
+  known = {disk.syncing() ? std::optional(known.syncs_since.value_or(event())) : std::nullopt, disk.first()};
 }
 
 void TimelineRecorder::NoteSends() {

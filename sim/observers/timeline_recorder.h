@@ -37,7 +37,13 @@ class TimelineRecorder {
     std::string text{};               // only for differences
   };
 
+  struct KnownJournal {
+    std::optional<std::uint64_t> syncs_since;  // event
+    std::uint64_t first = 0;                   // record
+  };
+
   void NoteEvent();
+  void NoteJournal(std::uint32_t node);
   void NoteSends();
   void NoteState(std::uint32_t node);
   std::string StateOf(std::uint32_t node);
@@ -63,6 +69,7 @@ class TimelineRecorder {
   std::vector<std::optional<std::size_t>> open_fault_;  // by window: its index in Timeline::faults
   std::vector<std::size_t> last_request_;               // by client: its index in Timeline::requests
   RequestCounts requests_;
+  std::vector<KnownJournal> journals_;  // by node
 };
 
 }  // namespace sim::internal
