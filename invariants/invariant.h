@@ -74,6 +74,7 @@ class [[nodiscard]] Ruling {
     return {Result::kBroken, 1, Hold(std::move(why), kind)};
   }
   // The same with the parts of the message, as for core::Texts. A handler that builds no string needs no stack frame.
+  // Each NodeId among the parts goes into Details::nodes.
   template <class First, class Second, class... Rest>
   requires(!std::is_same_v<Second, ViolationKind>) [[gnu::always_inline]] static Ruling
       Broken(First first, Second second, Rest... rest) {
@@ -85,7 +86,9 @@ class [[nodiscard]] Ruling {
   }
   // For a broken or undecided ruling: `Ruling::Broken(why).With({.key = 3})`.
   [[gnu::cold]] Ruling With(core::Details details) && {
-    if (why_ != nullptr) why_->details = std::move(details);
+    if (why_ == nullptr) return std::move(*this);
+    if (details.nodes.empty()) details.nodes = std::move(why_->details.nodes);
+    why_->details = std::move(details);
     return std::move(*this);
   }
   std::uint32_t judged() const { return times_; }
@@ -116,11 +119,16 @@ class [[nodiscard]] Ruling {
   template <class... Parts>
   [[gnu::cold, gnu::noinline, gnu::returns_nonnull]] static Reason* Join(Parts... parts) {
     std::string_view literal;
-    const auto look_at = [&literal]<class Part>([[maybe_unused]] const Part& part) {
+    std::vector<core::NodeId> nodes;
+    const auto look_at = [&]<class Part>([[maybe_unused]] const Part& part) {
       if constexpr (std::is_same_v<Part, const char*>) literal = literal.empty() ? part : literal;
+      if constexpr (std::is_same_v<Part, core::NodeId>) nodes.push_back(part);
     };
     (look_at(parts), ...);
-    return Hold(core::Texts(parts...), ViolationKind(static_cast<std::uint32_t>(core::FingerprintOf(literal).high)));
+    Reason* const why =
+        Hold(core::Texts(parts...), ViolationKind(static_cast<std::uint32_t>(core::FingerprintOf(literal).high)));
+    why->details.nodes = std::move(nodes);
+    return why;
   }
 
   Result result_;

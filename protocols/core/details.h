@@ -13,7 +13,7 @@
 namespace core {
 
 struct Details {
-  std::vector<NodeId> nodes{};          // whose last facts are compared; `explain` adds those that the sentence names
+  std::vector<NodeId> nodes{};          // whose last facts are compared; empty: those that the sentence names
   std::optional<std::uint64_t> key{};   // that was read wrongly
   std::vector<std::uint64_t> values{};  // of the writes to that key that show it
   Duration settle_needed{};             // with this `run.settle`, the check could be decided
