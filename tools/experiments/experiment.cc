@@ -257,23 +257,10 @@ bool HasHistory(const Experiment& experiment) {
   return !protocol.workload.empty() || (protocol.histories && protocol.histories(experiment.scenario.plan));
 }
 
-absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request) {
-  if (absl::Status installed = scenarios::CheckInstalled(experiment.scenario); !installed.ok()) return installed;
-  if (experiment.scenario.proto.has_swarm()) {
-    const absl::StatusOr<Experiment> drawn = ForSeed(experiment, request.seed);
-    if (!drawn.ok()) return drawn.status();
-    absl::StatusOr<sim::Report> report = Run(*drawn, request);
-    if (report.ok()) {
-      if (request.hashes_draw) report->configuration = scenarios::ConfigurationOf(drawn->scenario.proto);
-      report->drawn = DrawnParameters(drawn->scenario);
-    } else if (absl::IsInvalidArgument(report.status())) {
-      // A program may refuse a drawn size or setting.
-      std::string text = absl::StrCat(report.status().message(), "\n  seed ", request.seed, " drew");
-      for (const auto& [key, value] : DrawnParameters(drawn->scenario)) absl::StrAppend(&text, " ", key, "=", value);
-      return absl::InvalidArgumentError(text);
-    }
-    return report;
-  }
+namespace {
+
+// Makes one run of a scenario without a swarm.
+absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const RunRequest& request) {
   sim::RunExtras extras = request.extras;
   extras.is_pending = std::bind_front(IsPending, std::cref(experiment.scenario.plan));
   const Job job{.plan = &experiment.scenario.plan,
@@ -300,13 +287,41 @@ absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& 
         (experiment.traffic ? " cannot carry collectors; give the scenario a `workload` block instead of `traces`"
                             : " serves no clients; give the scenario a `traces` block"));
   }
+  absl::StatusOr<sim::Report> report = entry(job);
+  if (report.ok()) report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());
+  return report;
+}
+
+// Gives the report its verdict and its names. With `seeks_causes`, a failure costs further runs: control runs for its
+// hints, and one that finds the name of its span.
+void Diagnose(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+  if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, report);
+  Judge(experiment.scenario.plan, report);
+  AddNames(experiment, request, report);
+}
+
+}  // namespace
+
+absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request) {
+  if (absl::Status installed = scenarios::CheckInstalled(experiment.scenario); !installed.ok()) return installed;
+  if (experiment.scenario.proto.has_swarm()) {
+    const absl::StatusOr<Experiment> drawn = ForSeed(experiment, request.seed);
+    if (!drawn.ok()) return drawn.status();
+    absl::StatusOr<sim::Report> report = Run(*drawn, request);
+    if (report.ok()) {
+      if (request.hashes_draw) report->configuration = scenarios::ConfigurationOf(drawn->scenario.proto);
+      report->drawn = DrawnParameters(drawn->scenario);
+    } else if (absl::IsInvalidArgument(report.status())) {
+      // A program may refuse a drawn size or setting.
+      std::string text = absl::StrCat(report.status().message(), "\n  seed ", request.seed, " drew");
+      for (const auto& [key, value] : DrawnParameters(drawn->scenario)) absl::StrAppend(&text, " ", key, "=", value);
+      return absl::InvalidArgumentError(text);
+    }
+    return report;
+  }
   try {
-    absl::StatusOr<sim::Report> report = entry(job);
-    if (!report.ok()) return report;
-    report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());
-    if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, *report);
-    Judge(experiment.scenario.plan, *report);
-    AddNames(experiment, request, *report);
+    absl::StatusOr<sim::Report> report = RunOnce(experiment, request);
+    if (report.ok()) Diagnose(experiment, request, *report);
     return report;
   } catch (const std::bad_alloc&) {
     return absl::ResourceExhaustedError(absl::StrCat("memory ran out in the run of seed ", request.seed,
