@@ -471,12 +471,12 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   digest_.Absorb(active.window.nodes);
   RecordFault(Entry::Kind::kFaultBegins, active, control);
   GoOn(event.slot, control);
-  if (!active.window.targets.empty()) FollowLeader(event.slot, control);
+  if (FollowsLeader(active.window.targets)) FollowLeader(event.slot, control);
   return true;
 }
 
 void Engine::FollowLeader(std::uint32_t window, const NodeControl& control) {
-  if (plan_->programs && FollowsLeader(windows_[window].window.targets)) {
+  if (plan_->programs) {
     constexpr auto kElected = static_cast<std::uint32_t>(programs::Action::kLeaderElected);
     return triggers_.Await(window, {}, Triggers::Kind::kAction, kElected);
   }
