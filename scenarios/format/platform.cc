@@ -9,6 +9,8 @@
 #include <map>
 #include <sstream>
 
+#include "absl/strings/str_replace.h"
+#include "scenarios/format/checkout.h"
 #include "scenarios/format/program_trust.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
@@ -121,6 +123,16 @@ std::string KernelRelease() {
   return Printable(name.release);
 }
 
+// It is the same in every checkout.
+std::string HashOfConfiguration(const Scenario& scenario, const std::string& checkout) {
+  std::string text = PrintText(scenario.workload());
+  for (const Program& program : scenario.cluster().programs()) text += PrintText(program);
+  if (!checkout.empty()) absl::StrReplaceAll({{checkout, ""}}, &text);
+  return core::ToHex(core::FingerprintOf(text));
+}
+
+}  // namespace
+
 std::string HashOfFile(const std::string& path) {
   constexpr std::size_t kPiece = 1 << 16;  // another size would give other hashes
   std::ifstream file(path, std::ios::binary);
@@ -132,8 +144,6 @@ std::string HashOfFile(const std::string& path) {
   }
   return file.eof() ? core::ToHex(hash.Finished()) : "unreadable";
 }
-
-}  // namespace
 
 absl::Status CheckInstalled(const LoadedScenario& scenario) {
   if (!scenario.plan.programs) return absl::OkStatus();
@@ -179,6 +189,26 @@ Platform PlatformOf(const sim::Plan& plan, const sim::Report& report) {
   return platform;
 }
 
+Platform PlatformOf(const LoadedScenario& scenario, const sim::Report& report) {
+  Platform platform = PlatformOf(scenario.plan, report);
+  std::error_code ignored;
+  const std::filesystem::path folder =
+      std::filesystem::canonical(scenario.origin.folder.empty() ? "." : scenario.origin.folder, ignored);
+  for (const std::string& source : SourcesOfCopies(scenario.proto, folder)) {
+    platform.set_scenario_folder(Printable(folder.string()));
+    if (report.programs->loaded.contains(folder / source)) continue;
+    faultline::scenarios::LoadedFile& file = *platform.add_files();
+    file.set_path(Printable((std::filesystem::path(sim::programs::kScenarioFolder) / source).string()));
+    file.set_hash(HashOfFile(folder / source));
+  }
+  const std::string checkout = Printable(CheckoutOf(folder).string());
+  const std::string text = PrintText(scenario.proto);
+  if (!platform.scenario_folder().empty() || text.find(checkout + "/") != std::string::npos)
+    platform.set_checkout(checkout);
+  platform.set_configuration(HashOfConfiguration(scenario.proto, platform.checkout()));
+  return platform;
+}
+
 std::string PlatformDifference(const Platform& recorded, const Platform& now) {
   constexpr std::size_t kMostNamed = 5;
   std::vector<std::string> differences, new_files;
@@ -188,7 +218,10 @@ std::string PlatformDifference(const Platform& recorded, const Platform& now) {
   for (const auto& file : recorded.files()) hashes[file.path()] = file.hash();
   for (const auto& file : now.files()) {
     const auto then = hashes.extract(file.path());
-    if (!then) new_files.push_back(file.path());
+    // Up to 0.2.0, seed files recorded neither the configuration nor the data files beside the scenario.
+    const bool is_unknown = recorded.configuration().empty() && !now.configuration().empty() &&
+                            file.path().starts_with(sim::programs::kScenarioFolder);
+    if (!then && !is_unknown) new_files.push_back(file.path());
     if (then && then.mapped() != file.hash()) differences.push_back(file.path() + " has changed");
   }
   for (const auto& [path, hash] : hashes) differences.push_back(path + " is no longer loaded");

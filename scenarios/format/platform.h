@@ -21,8 +21,11 @@ absl::Status CheckInstalled(const LoadedScenario& scenario);
 // The real files that the scenario's programs read, as far as it names them. No output may replace one.
 std::vector<std::string> InputsOfPrograms(const LoadedScenario& scenario);
 
-// The plan and the report must be those of programs.
+// The scenario and the report must be those of programs.
+Platform PlatformOf(const LoadedScenario& scenario, const sim::Report& report);
+// Without the checkout and the configuration.
 Platform PlatformOf(const sim::Plan& plan, const sim::Report& report);
+std::string HashOfFile(const std::string& path);
 
 // "/usr/bin/etcd has changed". Empty: nothing differs.
 std::string PlatformDifference(const Platform& recorded, const Platform& now);

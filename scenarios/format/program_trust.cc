@@ -38,6 +38,13 @@ std::vector<ProgramBlock> BlocksOf(Scenario& scenario) {
 
 const std::string& SourceOf(const Program::File& file) { return file.from().empty() ? file.template_() : file.from(); }
 
+// Empty if the file is no copy, or if its source does not exist.
+std::string PresentSourceOf(const Program::File& file, const std::filesystem::path& folder) {
+  const std::string& source = file.was_from().empty() ? file.was_template() : file.was_from();
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(folder / source, ignored) ? source : "";
+}
+
 bool IsAmbiguous(const Program::File& file) {
   return !file.text().empty() + !file.from().empty() + !file.template_().empty() > 1;
 }
@@ -62,6 +69,10 @@ void CopyBuiltInFiles(Program& program, const std::string& first = "") {
 std::string IdentityOf(Program program) {
   program.clear_nodes();
   program.clear_recovery_timeout();
+  for (Program::File& file : *program.mutable_files()) {
+    file.clear_was_from();
+    file.clear_was_template();
+  }
   for (Program::Variable& variable : *program.mutable_variables()) {
     if (std::ranges::count(variable.values(), variable.value()) > 0) variable.clear_value();
   }
@@ -137,6 +148,8 @@ absl::Status CopyRealFile(Program::File& file, const Origin& origin, std::vector
   const std::string source = SourceOf(file), path = (std::filesystem::path(origin.folder) / source).string();
   const absl::StatusOr<std::string> contents = (file.from().empty() ? ReadTextFile : ReadFile)(path, kMostBytesOfCopy);
   if (contents.ok()) {
+    file.set_was_from(file.from());
+    file.set_was_template(file.template_());
     SetContents(file, *contents);
     copied.push_back(path);
     return absl::OkStatus();
@@ -181,6 +194,27 @@ std::optional<std::string_view> BuiltInProgramFile(const std::string& name) {
     if (file.path.starts_with(kProgramsFolder) && file.path.substr(kProgramsFolder.size()) == name) return file.bytes;
   }
   return std::nullopt;
+}
+
+std::set<std::string> SourcesOfCopies(Scenario scenario, const std::string& folder) {
+  std::set<std::string> sources;
+  for (const ProgramBlock& block : BlocksOf(scenario)) {
+    for (const Program::File& file : block.program->files()) sources.insert(PresentSourceOf(file, folder));
+  }
+  sources.erase("");
+  return sources;
+}
+
+void PreferSources(Scenario& scenario, const std::string& folder) {
+  if (!ProgramsAreAllowed()) return;
+  for (const ProgramBlock& block : BlocksOf(scenario)) {
+    for (Program::File& file : *block.program->mutable_files()) {
+      if (PresentSourceOf(file, folder).empty()) continue;
+      file.clear_text();
+      file.set_from(file.was_from());
+      file.set_template_(file.was_template());
+    }
+  }
 }
 
 Trust AdmitPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader, std::vector<std::string>& copied) {

@@ -7,6 +7,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -36,5 +37,10 @@ enum class Trust : std::uint8_t { kRefused, kBuiltIn, kAllowed };
 // Unless it refuses, it replaces each `from` and `template` by a `text`. So a seed file carries the contents. The paths
 // that were read are added to `copied`.
 Trust AdmitPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader, std::vector<std::string>& copied);
+
+// The sources of the scenario's copied files, as it names them, if they exist in `folder`.
+std::set<std::string> SourcesOfCopies(Scenario scenario, const std::string& folder);
+// Makes a seed file's scenario read those sources again, so that a fix of one takes effect.
+void PreferSources(Scenario& scenario, const std::string& folder);
 
 }  // namespace scenarios

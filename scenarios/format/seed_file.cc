@@ -8,9 +8,12 @@
 
 #include "protocols/core/params.h"
 #include "scenarios/format/calls.h"
+#include "scenarios/format/checkout.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/platform.h"
+#include "scenarios/format/program_trust.h"
+#include "scenarios/format/seed_summary.h"
 #include "scenarios/program_name.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
@@ -46,6 +49,7 @@ void Write(const sim::FaultWindow& from, faultline::scenarios::Window& to) {
 
 constexpr int kMostRequests = 1'000'000;
 constexpr int kMostWindowTargets = 1000;
+constexpr std::uint32_t kMostRunsOfRate = 100'000;
 // The most applications that can replay recorded traces. The actual number is known only after the traces are read.
 constexpr std::uint32_t kMostReplaying = 256;
 constexpr std::size_t kMarkDigits = 4, kMarksPerLine = 64;
@@ -247,10 +251,17 @@ bool SourceIsEmbedded(const std::string& source) {
 
 // On another machine, the files that lay beside the scenario are expected beside the seed file.
 std::string ScenarioFolderOf(const SeedFile& proto, const std::string& file) {
-  const std::string& recorded = proto.platform().scenario_folder();
+  const faultline::scenarios::Platform& platform = proto.platform();
+  const std::string& recorded = platform.scenario_folder().empty() ? platform.checkout() : platform.scenario_folder();
   std::error_code ignored;
   if (!proto.has_platform() || std::filesystem::is_directory(recorded, ignored)) return recorded;
   return std::filesystem::path(file).parent_path().string();
+}
+
+void FindPrograms(SeedFile& file, const std::string& path) {
+  if (!file.has_platform()) return;
+  MoveToOwnCheckout(file, path);
+  PreferSources(*file.mutable_scenario(), ScenarioFolderOf(file, path));
 }
 
 std::string FirstLine(const std::string& name) { return "# faultline replay " + name + ".seed\n"; }
@@ -307,7 +318,7 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   }
   Write(ExpectedOf(report), *file.mutable_expected());
   if (!report.programs) return file;
-  *file.mutable_platform() = PlatformOf(scenario.plan, report);
+  *file.mutable_platform() = PlatformOf(scenario, report);
   // A replay would take a swarm's idle faults for typed ones, and call the run inconclusive.
   const auto is_idle = [](const sim::FaultReport& fault) { return fault.effects == 0; };
   if (report.outcome == sim::Outcome::kHolds && std::ranges::all_of(report.faults, is_idle))
@@ -315,7 +326,7 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   return file;
 }
 
-std::string PrintSeedFile(const SeedFile& file) { return FirstLine(file.name()) + PrintText(file); }
+std::string PrintSeedFile(const SeedFile& file) { return FirstLine(file.name()) + SummaryOf(file) + PrintText(file); }
 
 absl::Status SaveSeedFile(const std::string& path, const LoadedScenario& scenario, const sim::Report& report,
                           const std::vector<InputExport>& input, std::string_view version) {
@@ -340,6 +351,7 @@ absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::strin
   }
   if (!format.ok()) return format;  // a newer format explains any unknown fields, so report it first
   if (!parsed.ok()) return parsed;
+  FindPrograms(proto, file);
 
   Expected expected;
   Reader reader(where);
@@ -373,12 +385,15 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   loaded.version = proto.version();
   loaded.shrunk = proto.shrunk();
   loaded.platform = proto.platform();
+  loaded.rate = proto.rate();
   loaded.scenario = *std::move(scenario);
   sim::Plan& plan = loaded.scenario.plan;
   // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
   if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
   Reader reader(loaded.scenario.where);
   if (proto.name().empty()) reader.Problem("name", "want the scenario's name");
+  if (loaded.rate.runs() > kMostRunsOfRate) reader.Problem("rate.runs", "want at most 100000");
+  if (loaded.rate.violated() > loaded.rate.runs()) reader.Problem("rate.violated", "want at most rate.runs");
   reader.Value("seed", proto.seed(), core::ParseCount, loaded.seed);
   std::vector<sim::FaultWindow>& windows = plan.windows.emplace();
   const std::optional<TracesPlan>& traces = loaded.scenario.traces;
@@ -416,6 +431,7 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   SeedFile file;
   Locations where;
   if (const absl::Status parsed = ParseText(*text, Printable(path), file, where); !parsed.ok()) return parsed;
+  FindPrograms(file, path);
   if (file.has_platform()) file.mutable_platform()->set_scenario_folder(ScenarioFolderOf(file, path));
   return file;
 }

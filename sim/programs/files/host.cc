@@ -70,7 +70,8 @@ std::string Host::Read(const Inode& file, Range range) {
   return opened_.front().descriptor.Read(range);
 }
 
-void Host::NoteOpened(const Inode& file) {
+void Host::NoteOpened(const Inode& file, const std::string& scenario_folder) {
+  if (!scenario_folder.empty() && file.host_path.starts_with(scenario_folder + "/")) loaded.insert(file.host_path);
   for (const std::string_view end : {".jar", ".class", "/lib/modules", ".py", ".pyc", ".zip", ".js", ".mjs", ".cjs",
                                      ".wasm", ".rb", ".pl", ".pm", ".lua", ".sh", ".beam", ".dll"}) {
     if (file.host_path.ends_with(end)) loaded.insert(file.host_path);

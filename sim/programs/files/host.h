@@ -21,8 +21,8 @@ class Host {
   int Open(const Inode& file);
   std::string Read(const Inode& file, Range range);
 
-  // Adds the file to `loaded` if it holds code.
-  void NoteOpened(const Inode& file);
+  // Adds the file to `loaded` if it holds code. A file beside the scenario counts too, since a fix may change it.
+  void NoteOpened(const Inode& file, const std::string& scenario_folder);
   void NoteMapped(const Inode& file);
 
   std::set<std::string> loaded;

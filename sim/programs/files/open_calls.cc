@@ -75,7 +75,7 @@ Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
   if (S_ISFIFO(inode->mode)) return OpenNamedPipe(call, PipeOf(StateOf(call), inode), flags);
   if (inode->is_regular() && !inode->host_path.empty()) {
     if (const int real = StateOf(call).host.Open(*inode); real < 0) return real;
-    StateOf(call).host.NoteOpened(*inode);
+    StateOf(call).host.NoteOpened(*inode, StateOf(call).real_scenario_folder);
   }
   const Result fd = InstallOpenFile(call, inode, flags);
   if (fd < 0 || !inode->is_regular() || (flags & O_TRUNC) == 0) return fd;
