@@ -66,6 +66,8 @@ struct ReplayOptions {
   ExportOptions exports{};
   std::optional<std::uint64_t> break_at{};  // an event
   bool allow_empty = false;                 // a folder may be missing or have no seed file
+  std::uint64_t max_events = 200'000'000;   // for the runs that check the fix of one file
+  std::uint32_t jobs = 1;
 };
 
 struct ShrinkCommandOptions {

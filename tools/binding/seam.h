@@ -35,7 +35,7 @@ struct DefaultBudgets {
   std::optional<std::uint64_t> fuzz_runs{};     // none: the command's own default
   std::optional<std::uint64_t> runs_per_job{};  // between two saves of a campaign; likewise
   std::uint64_t suggested_seeds = 100;          // in the hint after a single run
-  std::uint64_t nearby_seeds = 64;              // that are tried when a seed file no longer fails
+  std::uint64_t nearby_events = 850'000;        // for the seeds that are always tried when a seed file no longer fails
   std::uint64_t repeated_events = 50'000;       // of a run that is checked for determinism
   std::uint64_t twin_trials = UINT64_MAX;
   // Whether further runs are cheap enough for odds, ablations, likely causes, a corpus's twins and a margin's sample.

@@ -2,7 +2,8 @@
 //
 //   REPRODUCED  the same verdict and the same digest
 //   DIVERGED    the same verdict by another path: the code changed, but the bug may be the same
-//   FIXED       violated when recorded; holds now, under its own seed and the following ones
+//   FIXED       violated when recorded; gone now, under its own seed and enough others (fix_check.h)
+//   UNDECIDED   gone under its own seed, without enough evidence of a fix
 //   CHANGED     anything else
 //
 // A different digest may also mean that runs are not deterministic. A second run distinguishes the two cases.
@@ -26,7 +27,9 @@
 #include "tools/commands/exports.h"
 #include "tools/experiments/difference.h"
 #include "tools/experiments/experiment.h"
+#include "tools/experiments/fix_check.h"
 #include "tools/experiments/nearby_seeds.h"
+#include "tools/experiments/program_changes.h"
 #include "tools/experiments/repeat.h"
 #include "tools/experiments/verdict.h"
 #include "tools/support/build_info.h"
@@ -34,6 +37,7 @@
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/debug_text.h"
+#include "tools/views/fix_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
 #include "tools/views/span_report.h"
@@ -48,8 +52,8 @@ std::chrono::milliseconds Since(Clock::time_point began) {
   return std::chrono::duration_cast<std::chrono::milliseconds>(Clock::now() - began);
 }
 
-enum class Outcome { kReproduced, kDiverged, kChanged, kFixed };
-constexpr std::string_view kWords[] = {"REPRODUCED", "DIVERGED", "CHANGED", "FIXED"};
+enum class Outcome { kReproduced, kDiverged, kChanged, kFixed, kUndecided };
+constexpr std::string_view kWords[] = {"REPRODUCED", "DIVERGED", "CHANGED", "FIXED", "UNDECIDED"};
 
 // One seed file's replay.
 struct Replayed {
@@ -59,6 +63,8 @@ struct Replayed {
   Outcome outcome = Outcome::kChanged;
   std::string explanation;
   std::optional<std::uint64_t> elsewhere{};  // another seed, under which it is violated as recorded
+  std::optional<FixCheck> fix{};
+  scenarios::Platform platform{};  // of this run
 
   bool violated_as_recorded() const {
     return elsewhere || (report.violation && report.violation->monitor == expected.monitor);
@@ -89,11 +95,30 @@ void Compare(Replayed& replayed) {
     replayed.outcome = Outcome::kDiverged;
     replayed.explanation = then + " as recorded";
   } else {
-    const bool fixed = expected.verdict == sim::Outcome::kViolated && report.outcome == sim::Outcome::kHolds;
-    replayed.outcome = fixed ? Outcome::kFixed : Outcome::kChanged;
+    replayed.outcome = Outcome::kChanged;
     replayed.explanation = now + " now, " + then + " when recorded";
     if (const std::string doubt = DoubtAbout(report); !doubt.empty()) replayed.explanation += "; " + doubt;
   }
+}
+
+void FoundElsewhere(std::uint64_t seed, const std::string& where, Replayed& replayed) {
+  replayed.elsewhere = seed;
+  replayed.outcome = Outcome::kDiverged;
+  replayed.explanation = "violated " + replayed.expected.monitor + " as recorded, by another path: " + where;
+}
+
+void Conclude(const FixCheck& check, const scenarios::LoadedSeed& seed, Replayed& replayed) {
+  replayed.fix = check;
+  if (check.result == FixCheck::Result::kRecurs)
+    return FoundElsewhere(check.violation->seed, FixText(check, seed), replayed);
+  const bool is_unchanged = ProgramsAreUnchanged(seed.platform, replayed.platform);
+  const bool is_fixed = check.result == FixCheck::Result::kFixed && !is_unchanged;
+  replayed.outcome = is_fixed ? Outcome::kFixed : Outcome::kUndecided;
+  replayed.explanation = std::string(is_fixed ? "holds" : "inconclusive") + " now, violated " +
+                         replayed.expected.monitor + " when recorded; " +
+                         (is_unchanged ? "no other seed of " + Grouped(check.seeds) +
+                                             " shows it, but the programs are unchanged, so nothing has fixed it"
+                                       : FixText(check, seed));
 }
 
 // Releases up to commit 92c520c9 found a lost or missing span only at the end of a run. A violation that they recorded
@@ -133,16 +158,19 @@ std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed&
   // Compare gives the reason only for another verdict.
   std::string text =
       IsUnsupported(report) && report.outcome == replayed.expected.verdict ? "; " + report.cut_short : "";
-  const std::string difference =
-      scenarios::PlatformDifference(seed.platform, scenarios::PlatformOf(seed.scenario.plan, report));
+  const std::string difference = scenarios::PlatformDifference(seed.platform, replayed.platform);
   if (!difference.empty()) return text + "; the platform differs: " + difference;
   if (replayed.outcome == Outcome::kReproduced) return text;
+  if (!seed.platform.configuration().empty() && seed.platform.configuration() != replayed.platform.configuration())
+    return text + "; the seed file's programs or workload were edited";
   return text + "; programs, libraries and processor are as recorded, but other files that they read may differ";
 }
 
 // The exit code of this one replay.
 int CodeOf(sim::Plan plan, const Replayed& replayed, ReplayExpect expect) {
   if (IsUnsupported(replayed.report) && !replayed.report.violation) return kInconclusive;
+  if (replayed.outcome == Outcome::kUndecided) return kInconclusive;
+  if (replayed.outcome == Outcome::kFixed) return expect == ReplayExpect::kHolds ? kAsExpected : kUnexpected;
   if (expect == ReplayExpect::kRecorded) return replayed.outcome == Outcome::kReproduced ? kAsExpected : kUnexpected;
   if (expect == ReplayExpect::kViolated && replayed.violated_as_recorded()) return kAsExpected;
   if (replayed.elsewhere) return kUnexpected;
@@ -157,7 +185,9 @@ int CodeOf(sim::Plan plan, const Replayed& replayed, ReplayExpect expect) {
 int BisectCode(const Replayed& replayed, ReplayExpect expect) {
   const bool repair = expect == ReplayExpect::kViolated;
   if (replayed.violated_as_recorded()) return repair ? kAsExpected : kUnexpected;
-  if (replayed.report.outcome != sim::Outcome::kHolds) return kCannotTell;
+  const bool holds =
+      replayed.fix ? replayed.outcome == Outcome::kFixed : replayed.report.outcome == sim::Outcome::kHolds;
+  if (!holds) return kCannotTell;
   return repair ? kUnexpected : kAsExpected;
 }
 
@@ -186,8 +216,28 @@ std::string JsonLine(const Replayed& replayed) {
   text("recorded_monitor", replayed.expected.monitor);
   text("recorded_digest", replayed.expected.digest);
   text("explanation", replayed.explanation);
+  if (replayed.fix) {
+    text("runs", std::to_string(replayed.fix->held));
+    text("runs_needed", std::to_string(replayed.fix->needed));
+  }
+  if (replayed.report.programs) {
+    out.Key("programs");
+    out.BeginArray();
+    for (const std::string& path : ProgramPaths(replayed.platform)) out.String(path);
+    out.EndArray();
+  }
   out.EndObject();
   return out.Take() + "\n";
+}
+
+std::string ProgramsLine(const Replayed& replayed) {
+  constexpr std::size_t kMostNamed = 6;
+  std::vector<std::string> paths = ProgramPaths(replayed.platform);
+  if (const std::size_t all = paths.size(); all > kMostNamed) {
+    paths.resize(kMostNamed);
+    paths.push_back("and " + Grouped(all - kMostNamed) + " more");
+  }
+  return paths.empty() ? "" : "    programs  " + absl::StrJoin(paths, ", ") + "\n";
 }
 
 // Expands each folder to its *.seed files, sorted by path. The extension is matched in any case.
@@ -224,7 +274,7 @@ class ReplaySession {
 
  private:
   void ReplayOne(const std::string& file);
-  void TryNearbySeeds(const Experiment& experiment, Replayed& replayed);
+  absl::Status TryOtherSeeds(const Experiment& experiment, const scenarios::LoadedSeed& seed, Replayed& replayed);
   bool Explain(const Experiment& experiment, Replayed& replayed);
   void Refuse(const std::string& file, const absl::Status& why);
   void Say(const sim::Plan& plan, const Replayed& replayed);
@@ -299,11 +349,13 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (const absl::Status written = exports.Finish(); !written.ok()) Worsen(PrintErrors(written));
   if (StopRequested()) return;
   if (!report.ok()) return Refuse(file, report.status());
-  Replayed replayed{scenarios::Printable(file), std::move(seed->expected), *std::move(report), Outcome::kChanged, ""};
+  Replayed replayed{scenarios::Printable(file), seed->expected, *std::move(report), Outcome::kChanged, ""};
   Compare(replayed);
   TryWithoutAlarms(*experiment, replayed);
-  TryNearbySeeds(*experiment, replayed);
+  if (replayed.report.programs) replayed.platform = scenarios::PlatformOf(seed->scenario, replayed.report);
+  const absl::Status tried = TryOtherSeeds(*experiment, *seed, replayed);
   if (StopRequested()) return;
+  if (!tried.ok()) return Refuse(file, tried);
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, replayed)) return;
   if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
   replayed.explanation += RemarksOnPrograms(*seed, replayed);
@@ -314,14 +366,25 @@ void ReplaySession::ReplayOne(const std::string& file) {
 }
 
 // Looks for the recorded violation under the seeds that follow the file's own.
-void ReplaySession::TryNearbySeeds(const Experiment& experiment, Replayed& replayed) {
+absl::Status ReplaySession::TryOtherSeeds(const Experiment& experiment, const scenarios::LoadedSeed& seed,
+                                          Replayed& replayed) {
+  const sim::Report& report = replayed.report;
   const std::string& monitor = replayed.expected.monitor;
-  if (monitor.empty() || replayed.violated_as_recorded()) return;
-  replayed.elsewhere = NearbyViolatingSeed(experiment, replayed.report.seed, monitor, &StopRequested());
-  if (!replayed.elsewhere) return;
-  replayed.outcome = Outcome::kDiverged;
-  replayed.explanation = VerdictWith(replayed.expected.verdict, monitor) + " as recorded, by another path: seed " +
-                         std::to_string(*replayed.elsewhere) + " instead of " + std::to_string(replayed.report.seed);
+  if (monitor.empty() || replayed.violated_as_recorded()) return absl::OkStatus();
+  // This run alone keeps the file from passing.
+  if ((report.violation && report.known_gap.empty()) || !report.cut_short.empty()) {
+    if (const auto other = NearbyViolatingSeed(experiment, seed.seed, monitor, &StopRequested()))
+      FoundElsewhere(*other, "seed " + std::to_string(*other) + " instead of " + std::to_string(seed.seed), replayed);
+    return absl::OkStatus();
+  }
+  const absl::StatusOr<FixCheck> check =
+      CheckFix(experiment, seed, {options_.max_events, options_.jobs, &StopRequested()}, [&](const FixCheck& so_far) {
+        progress_.Show("  " + replayed.file + "  " + Grouped(so_far.held) + " runs hold, " + Grouped(so_far.needed) +
+                       " are needed");
+      });
+  progress_.Clear();
+  if (check.ok()) Conclude(*check, seed, replayed);
+  return check.status();
 }
 
 // Runs the seed again with a trail, to find where it diverges from the recorded run. False: the two new runs differ.
@@ -364,7 +427,7 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   const std::string word(kWords[static_cast<std::size_t>(replayed.outcome)]);
   const std::string padded = word + std::string(12 - word.size(), ' ');
   Print("  " + (code == kAsExpected ? style_.Good(padded) : style_.Bad(padded)) + replayed.file + "  " +
-        scenarios::Printable(replayed.explanation) + "\n");
+        scenarios::Printable(replayed.explanation) + "\n" + ProgramsLine(replayed));
   const std::optional<sim::Violation>& violation = replayed.report.violation;
   if (!violation || !FindProtocol(plan.protocol)->ways.has_handlers) return;
   if (!violation->details.signature.empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
@@ -400,6 +463,7 @@ void ReplaySession::PrintTotals() {
   add(totals_[Outcome::kDiverged], "diverged");
   add(totals_[Outcome::kChanged], "changed");
   add(totals_[Outcome::kFixed], "fixed");
+  add(totals_[Outcome::kUndecided], "undecided");
   add(unreadable_, "unreadable");
   if (unexpected_ > 0)
     line += "; " + Grouped(unexpected_) + " not as --expect " +
@@ -456,6 +520,9 @@ void DescribeReplay(Command& command) {
               "--expect violated swaps 0 and 1, to find the commit with the fix");
   command.Add("--allow-empty", options.allow_empty, "succeed if a folder is missing or has no seed files")
       .Excludes({"--bisect"});
+  command.AddCount("--max-events", options.max_events,
+                   "event budget of the runs that check each file's fix, counted as in `shrink` (default: 200000000)");
+  command.AddJobs(options.jobs);
   const auto read_event = [&options](const std::string& typed) {
     const absl::StatusOr<std::uint64_t> event = core::ParseCount(typed);
     if (event.ok()) options.break_at = *event;

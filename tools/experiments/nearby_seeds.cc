@@ -1,20 +1,24 @@
 #include "tools/experiments/nearby_seeds.h"
 
+#include "tools/experiments/recurrence.h"
 #include "tools/experiments/verdict.h"
 
 namespace tools {
 
+bool AreFewNearbySeeds(const Experiment& experiment, std::uint64_t runs, std::uint64_t cost) {
+  constexpr std::uint64_t kFewestRuns = 4, kMostRuns = 1'000;
+  return runs < kFewestRuns || (runs < kMostRuns && cost < experiment.protocol->efforts.nearby_events);
+}
+
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop) {
-  constexpr std::uint64_t kMostEvents = 500'000;
-  const std::uint64_t seeds = experiment.protocol->efforts.nearby_seeds;
   std::uint64_t events = 0;
-  for (std::uint64_t i = 1; i <= seeds && events < kMostEvents && !(stop != nullptr && *stop); ++i) {
+  for (std::uint64_t i = 1; AreFewNearbySeeds(experiment, i - 1, events) && !(stop != nullptr && *stop); ++i) {
     const absl::StatusOr<sim::Report> report =
         Run(experiment, {.seed = seed + i, .stop = stop, .extras = {.seeks_causes = false}});
     if (!report.ok()) return std::nullopt;
     if (Violates(*report, monitor)) return seed + i;
-    events += report->events;
+    events += CostOf(*report);
   }
   return std::nullopt;
 }

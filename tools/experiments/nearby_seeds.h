@@ -1,7 +1,7 @@
 // Looks for a seed file's violation under nearby seeds.
 //
 // A code change shifts the random draws, while the faults and requests of a seed file stay the same. So a file that no
-// longer violates under its own seed is tried with the following seeds before it counts as fixed.
+// longer violates under its own seed is tried with the following seeds. Only fix_check.h shows that it is fixed.
 #pragma once
 
 #include <atomic>
@@ -13,8 +13,10 @@
 
 namespace tools {
 
-// The first seed after `seed` that violates the invariant. Tries 64 seeds, or as many as 500,000 events allow.
-// Programs get 4 seeds.
+// Whether so many runs, which have cost so much (CostOf), are still cheap enough for one more.
+bool AreFewNearbySeeds(const Experiment& experiment, std::uint64_t runs, std::uint64_t cost);
+
+// The first seed after `seed` that violates the invariant, among those that are cheap to try.
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop);
 

@@ -15,7 +15,7 @@ Protocol EntryOfPrograms() {
   entry.efforts = {.fuzz_runs = 200,
                    .runs_per_job = 4,
                    .suggested_seeds = 10,
-                   .nearby_seeds = 4,
+                   .nearby_events = 3'000'000,
                    .repeated_events = 2'000,
                    .twin_trials = 8,
                    .spare_runs = false};

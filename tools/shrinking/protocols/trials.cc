@@ -7,6 +7,7 @@
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
 #include "tools/experiments/verdict.h"
+#include "tools/shrinking/reduce_tiers.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools::trials {
@@ -44,14 +45,34 @@ absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed) {
   return Prepare(*std::move(loaded));
 }
 
-absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most) {
-  std::uint64_t seed = 0;
-  absl::StatusOr<Experiment> experiment = PrepareFile(std::move(file), seed);
+absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most, RunRequest request) {
+  absl::StatusOr<Experiment> experiment = PrepareFile(std::move(file), request.seed);
   if (!experiment.ok()) return experiment.status();
   sim::Plan& plan = experiment->scenario.plan;
   plan.max_events = std::min(plan.max_events, most);
   const core::CatchChecks catcher;  // Run turns the exception into a status
-  return Run(*experiment, {.seed = seed, .extras = {.seeks_causes = false}});
+  request.extras.seeks_causes = false;
+  return Run(*experiment, request);
+}
+
+Shrunk AsItHappened(const Shrunk& version) {
+  if (version.file.windows().empty()) return version;
+  absl::StatusOr<sim::Report> report = RunFile(version.file, UINT64_MAX);
+  if (!report.ok() || !report->violation) return version;
+  report->awaited.clear();
+  Shrunk happened = version;
+  *happened.file.mutable_windows() = scenarios::SeedFileOf({}, *report, {}, "").windows();
+  if (happened.file.windows_size() == version.file.windows_size()) return happened;
+  // A run without any fault is judged more strictly.
+  const absl::StatusOr<sim::Report> again = RunFile(happened.file, UINT64_MAX);
+  return Violates(again, report->violation->monitor) && again->violation->event == version.events ? happened : version;
+}
+
+std::uint64_t Cost(const Shrunk& version) {
+  constexpr std::uint64_t kOfAFault = 60, kOfANode = 20, kOfALine = 8;
+  const scenarios::SeedFileSize size = scenarios::SizeOf(version.file);
+  return version.events + kOfAFault * size.windows + kOfANode * size.nodes +
+         kOfALine * (size.settings + size.requests + size.clients + scenarios::CountTierParts(version.file));
 }
 
 Runner::Runner(const ShrinkOptions& options, ShrinkOutcome& outcome)

@@ -6,6 +6,7 @@
 #include <optional>
 #include <utility>
 
+#include "tools/experiments/recurrence.h"
 #include "tools/shrinking/driver.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/shrinking/signature.h"
@@ -14,12 +15,14 @@ namespace tools::trials {
 
 using scenarios::SeedFile;
 
-// The charge for loading a version and setting up its cluster.
-inline constexpr std::uint64_t kEventsToBegin = 350;
-
 absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed);
-// The run ends after `most` events.
-absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most);
+// The run ends after `most` events, and has the file's seed.
+absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most, RunRequest request = {});
+// Gives the windows the times and victims of the version's run, and removes those that did not begin.
+Shrunk AsItHappened(const Shrunk& version);
+
+// The cost of a cause is the effort to read it, in events.
+std::uint64_t Cost(const Shrunk& version);
 
 class Runner : public Driver {
  public:

@@ -1,0 +1,40 @@
+// Fix check: decides whether a violation that has vanished from its recorded run is gone.
+//
+// It runs the following seeds until enough of them have held (recurrence.h). A run counts only if it tested the
+// invariant: its faults began, the nodes did useful work, and the invariant was decided. A shrunk file often ends
+// before that, because its violation ended it. Such a seed runs again in the extended form, with a longer storm and
+// with requests throughout.
+#pragma once
+
+#include <cstdint>
+#include <functional>
+#include <optional>
+#include <string>
+
+#include "tools/experiments/recurrence.h"
+
+namespace tools {
+
+struct FixCheck {
+  enum class Result : std::uint8_t { kFixed, kRecurs, kOutOfBudget, kUntested };
+  struct Sighting {
+    std::uint64_t seed = 0;
+    std::string monitor;
+    std::optional<core::Duration> extended_storm{};  // set if the run had the extended form
+  };
+
+  Result result = Result::kOutOfBudget;
+  std::uint64_t needed = 0;  // runs that hold
+  std::uint64_t held = 0;
+  std::uint64_t seeds = 0;  // that were tried
+  std::uint64_t spent = 0;  // of the budget
+  // The recorded violation with kRecurs. Otherwise the first other one, whose run does not count.
+  std::optional<Sighting> violation{};
+  std::string doubt{};  // why the first run that did not count fell short
+};
+
+// Errors of single runs only keep those from counting, unless the programs are not deterministic.
+absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios::LoadedSeed& seed,
+                                  const RunBudget& budget, const std::function<void(const FixCheck&)>& progress);
+
+}  // namespace tools

@@ -1,0 +1,94 @@
+#include "tools/experiments/recurrence.h"
+
+#include <algorithm>
+#include <filesystem>
+#include <system_error>
+
+#include "invariants/traits.h"
+#include "protocols/core/check.h"
+#include "sim/node_crash.h"
+#include "sim/programs/report.h"
+#include "tools/experiments/seed_batches.h"
+
+namespace tools {
+namespace {
+
+// With these, the default budget of `shrink` lasts for five to ten processor minutes.
+constexpr std::uint64_t kCostOfACall = 4, kCostOfAStart = 2'000, kCostOfMachines = 10'000;
+
+// A large runtime, such as Java's, computes for long at each start and makes few calls meanwhile.
+std::uint64_t CostOfLoading(const sim::programs::ProgramsReport& report) {
+  constexpr std::uint64_t kBytesOfAnEvent = 3'000;
+  std::uint64_t bytes = 0;
+  for (const std::string& path : report.loaded) {
+    std::error_code error;
+    const std::uintmax_t size = std::filesystem::file_size(path, error);
+    if (!error) bytes += size;
+  }
+  return bytes / kBytesOfAnEvent;
+}
+
+}  // namespace
+
+std::uint64_t ShareOf(const Rate& rate) {
+  if (rate.runs() == 0) return kAssumedShare;
+  constexpr std::uint64_t kRarerThanTried = 4;
+  if (rate.violated() == 0) return std::min(kAllRuns / kRarerThanTried / rate.runs(), kAssumedShare);
+  return kAllRuns * rate.violated() / rate.runs();
+}
+
+std::uint64_t RunsToRuleOut(std::uint64_t share) {
+  constexpr std::uint64_t kCertain = 1'000'000'000'000, kAllowedMiss = kCertain / 100;
+  CHECK(share > 0 && share <= kAllRuns);
+  std::uint64_t runs = 0;
+  for (std::uint64_t miss = kCertain; miss > kAllowedMiss; ++runs) miss -= miss * share / kAllRuns;
+  return runs;
+}
+
+std::uint64_t ShareRuledOutBy(std::uint64_t runs) {
+  std::uint64_t open = 0, ruled_out = kAllRuns;
+  while (open + 1 < ruled_out) {
+    const std::uint64_t middle = (open + ruled_out) / 2;
+    (RunsToRuleOut(middle) <= runs ? ruled_out : open) = middle;
+  }
+  return ruled_out;
+}
+
+bool Recurs(const sim::Report& report, const std::string& monitor) {
+  const auto judges_reads = [](const std::string& name) {
+    return invariants::HasTraits(name, invariants::kOfReadValues);
+  };
+  if (!report.violation) return false;
+  return report.violation->monitor == monitor ||
+         (report.known_gap.empty() && judges_reads(monitor) && judges_reads(report.violation->monitor));
+}
+
+std::uint64_t CostOf(const sim::Report& report) {
+  if (!report.programs) return kEventsToBegin + report.events + sim::ExtraCostOf(report);
+  const std::uint64_t loading = CostOfLoading(*report.programs);
+  std::uint64_t cost = kCostOfMachines + report.events;
+  for (const sim::programs::NodeReport& node : report.programs->nodes) {
+    cost += kCostOfACall * node.calls + kCostOfAStart * node.starts;
+    if (node.name.starts_with('n')) cost += loading * node.starts;
+  }
+  return cost;
+}
+
+Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const std::string& monitor,
+                 const RunBudget& budget) {
+  constexpr std::uint32_t kUsualRuns = 100, kMostRuns = 1'000, kEnoughViolated = 10;
+  Rate rate;
+  std::uint64_t spent = 0, cost = kCostOfMachines;
+  RunFollowingSeeds(
+      seed, budget, [&](std::uint64_t other) { return Run(experiment, PlainRequest(other, budget)); },
+      [&](const absl::StatusOr<sim::Report>& report) {
+        if (report.ok()) cost = CostOf(*report);  // an error costs as much as the run before it
+        spent += cost;
+        rate.set_runs(rate.runs() + 1);
+        if (report.ok() && Recurs(*report, monitor)) rate.set_violated(rate.violated() + 1);
+        return spent < budget.events && rate.runs() < (rate.violated() < kEnoughViolated ? kMostRuns : kUsualRuns);
+      });
+  return rate;
+}
+
+}  // namespace tools

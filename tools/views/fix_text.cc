@@ -1,0 +1,72 @@
+#include "tools/views/fix_text.h"
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/core/params.h"
+#include "tools/support/number_text.h"
+
+namespace tools {
+namespace fix_text {
+namespace {
+
+// Rounded up, to a tenth or to a hundredth of a percent.
+std::string Percent(std::uint64_t share) {
+  constexpr std::uint64_t kOfAPercent = kAllRuns / 100;
+  const std::uint64_t parts = share < kOfAPercent ? 100 : 10;
+  const std::uint64_t number = (share * parts + kOfAPercent - 1) / kOfAPercent;
+  const std::string fraction = number % parts == 0 ? "" : "." + std::to_string(parts + number % parts).substr(1);
+  return absl::StrCat(number / parts, fraction, " %");
+}
+
+std::string Where(const FixCheck::Sighting& found, const scenarios::LoadedSeed& seed) {
+  std::string text = absl::StrCat("seed ", found.seed, " instead of ", seed.seed);
+  if (!found.extended_storm) return text;
+  absl::StrAppend(&text, ", with run.duration ", core::FormatDuration(*found.extended_storm), ", run.settle auto");
+  return seed.scenario.plan.workload.sent ? text + " and no `requests` block" : text;
+}
+
+std::string OldRate(const Rate& rate) {
+  if (rate.runs() == 0) return "the file has no measured rate, so " + Percent(kAssumedShare) + " is assumed";
+  return absl::StrCat("the recorded rate is ", Grouped(rate.violated()), " in ", Grouped(rate.runs()));
+}
+
+// With a margin, and with one significant digit.
+std::uint64_t EnoughEvents(const FixCheck& check) {
+  const std::uint64_t events = check.spent / std::max<std::uint64_t>(check.held, 1) * check.needed * 3 / 2;
+  std::uint64_t unit = 1;
+  while (events / unit >= 10) unit *= 10;
+  return (events / unit + 1) * unit;
+}
+
+}  // namespace
+}  // namespace fix_text
+
+std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
+  std::string text;
+  switch (check.result) {
+    case FixCheck::Result::kRecurs:
+      text = fix_text::Where(*check.violation, seed);
+      return check.violation->monitor == seed.expected.monitor ? text : text + ", as " + check.violation->monitor;
+    case FixCheck::Result::kFixed:
+      text = absl::StrCat(Grouped(check.held), " runs with other seeds hold, which rules out rates of ",
+                          fix_text::Percent(ShareRuledOutBy(check.held)), " or more with 99 % confidence (",
+                          fix_text::OldRate(seed.rate), ")");
+      break;
+    case FixCheck::Result::kOutOfBudget:
+      text = absl::StrCat("the budget ended after ", Grouped(check.held), " of the ", Grouped(check.needed),
+                          " runs that must hold (", fix_text::OldRate(seed.rate), "); raise it with --max-events ",
+                          fix_text::EnoughEvents(check));
+      break;
+    case FixCheck::Result::kUntested:
+      text = absl::StrCat(Grouped(check.seeds - check.held), " of ", Grouped(check.seeds),
+                          " runs with other seeds tested nothing: ", check.doubt);
+      break;
+  }
+  if (check.violation)
+    absl::StrAppend(&text, "; ", check.violation->monitor, " is violated with ",
+                    fix_text::Where(*check.violation, seed));
+  return text;
+}
+
+}  // namespace tools

@@ -1,0 +1,13 @@
+// The words for the check of a fix.
+#pragma once
+
+#include <string>
+
+#include "tools/experiments/fix_check.h"
+
+namespace tools {
+
+// For kRecurs, the run that has the violation. Otherwise the runs that held, and what they rule out or lack.
+std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed);
+
+}  // namespace tools
