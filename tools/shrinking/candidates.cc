@@ -115,6 +115,7 @@ class Sketcher {
       window.set_begin(core::FormatDuration(times.first));
       window.set_end(core::FormatDuration(times.second));
       window.clear_when();
+      if (std::ranges::count(window.targets(), "trigger") > 0) window.clear_targets();
       if (window.nodes().empty()) continue;  // the fault affects links
       const std::uint32_t victim = window.nodes(static_cast<int>(Below(window.nodes_size())));
       const std::uint32_t cluster = file_.scenario().cluster().nodes();

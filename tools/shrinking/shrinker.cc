@@ -127,6 +127,9 @@ SeedFile PartsOf(const Experiment& experiment, const sim::Report& report, std::s
   parts.clear_expected();
   parts.mutable_scenario()->clear_faults();
   // Set explicitly even if the scenario omits it, since the shrinker can only reduce a number that is there.
+  parts.mutable_scenario()->mutable_cluster()->set_nodes(scenario.plan.nodes);
+  if (parts.scenario().run().duration().empty())
+    parts.mutable_scenario()->mutable_run()->set_duration(core::FormatDuration(scenario.plan.storm));
   if (!parts.scenario().has_traces())
     parts.mutable_scenario()->mutable_workload()->set_clients(scenario.plan.workload.clients);
   return parts;

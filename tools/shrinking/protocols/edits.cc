@@ -13,7 +13,6 @@
 
 namespace scenarios {
 namespace edits {
-namespace {
 
 using core::Duration;
 using faultline::scenarios::Request;
@@ -21,6 +20,24 @@ using faultline::scenarios::Window;
 
 Duration Read(const std::string& time) { return core::ParseDuration(time).value_or(Duration{}); }
 Duration StormOf(const SeedFile& file) { return Read(file.scenario().run().duration()); }
+
+std::uint32_t DrawNode(const SeedFile& file, Dice& dice) {
+  return static_cast<std::uint32_t>(dice.Below(std::max(file.scenario().cluster().nodes(), 1U)));
+}
+
+void SortRequests(SeedFile& file) {
+  auto& requests = *file.mutable_requests()->mutable_request();
+  std::stable_sort(requests.pointer_begin(), requests.pointer_end(),
+                   [](const Request* a, const Request* b) { return Read(a->at()) < Read(b->at()); });
+  std::map<std::uint32_t, std::uint64_t> sent;
+  for (Request& request : requests) {
+    std::uint64_t& last = sent[request.client()];
+    last = std::max(last + 1, core::ParseCount(request.sequence()).value_or(0));
+    request.set_sequence(std::to_string(last));
+  }
+}
+
+namespace {
 
 template <class List, class Predicate>
 void EraseIf(List& list, Predicate predicate) {
@@ -95,10 +112,6 @@ void SharpenWindow(SeedFile& file, Dice& dice) {
 
 // --- nodes ---
 
-std::uint32_t DrawNode(const SeedFile& file, Dice& dice) {
-  return static_cast<std::uint32_t>(dice.Below(std::max(file.scenario().cluster().nodes(), 1U)));
-}
-
 void ExchangeAnyNodes(SeedFile& file, Dice& dice) {
   const std::uint32_t one = DrawNode(file, dice);
   ExchangeNodes(file, one, DrawNode(file, dice));
@@ -121,19 +134,6 @@ void MergeRegions(SeedFile& file, Dice& dice) {
 }
 
 // --- requests ---
-
-// A seed file lists its requests by time, and each client's numbers must increase.
-void SortRequests(SeedFile& file) {
-  auto& requests = *file.mutable_requests()->mutable_request();
-  std::stable_sort(requests.pointer_begin(), requests.pointer_end(),
-                   [](const Request* a, const Request* b) { return Read(a->at()) < Read(b->at()); });
-  std::map<std::uint32_t, std::uint64_t> sent;
-  for (Request& request : requests) {
-    std::uint64_t& last = sent[request.client()];
-    last = std::max(last + 1, core::ParseCount(request.sequence()).value_or(0));
-    request.set_sequence(std::to_string(last));
-  }
-}
 
 void SimplifyCall(const SeedFile& file, Request& request, Dice& dice) {
   const absl::StatusOr<core::ClientCall> call = ParseCall(request.call());

@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <vector>
 
+#include "tools/shrinking/dice.h"
 #include "tools/shrinking/reduce.h"
 
 namespace scenarios {
@@ -18,4 +19,14 @@ SeedFile EditedCandidate(SeedFile file, const std::vector<core::Parameter>& leas
 // Keeps a short beginning of the storm, in which the cluster starts, and the last moments before `violation`.
 SeedFile EndingCandidate(const SeedFile& file, core::Duration violation, std::uint64_t number);
 
+namespace edits {
+
+// Zero if the text is no time.
+core::Duration Read(const std::string& time);
+core::Duration StormOf(const SeedFile& file);
+std::uint32_t DrawNode(const SeedFile& file, Dice& dice);
+// A seed file lists its requests by time, and each client's numbers must increase.
+void SortRequests(SeedFile& file);
+
+}  // namespace edits
 }  // namespace scenarios

@@ -8,7 +8,9 @@
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/candidates.h"
 #include "tools/shrinking/protocols/edits.h"
+#include "tools/shrinking/protocols/likely_edits.h"
 #include "tools/shrinking/protocols/plainest.h"
+#include "tools/shrinking/protocols/rate_search.h"
 #include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/reduce_tiers.h"
 
@@ -18,8 +20,10 @@ namespace {
 using scenarios::Part;
 using Versions = std::vector<SeedFile>;
 
-// With `more_if_large`, runs of more events than these get a multiple of the budget.
-constexpr std::uint64_t kSmallRun = 60, kTimesIfNotSmall = 4, kLargeRun = 300, kTimesIfLarge = 5;
+// With `more_if_large`, a run of more events than a small one gets a multiple of the budget, and so does a rare one.
+constexpr std::uint64_t kSmallRun = 60, kTimesIfLarge = 5;
+// This search leaves the rest of the budget to the rate search.
+constexpr std::uint64_t kPercentForSize = 50;
 // A small run is final once 1/kPartInVain of the budget, and at least kLeastInVain events, have not improved it.
 constexpr std::uint64_t kPartInVain = 3, kLeastInVain = 1'500'000;
 // A run is a local minimum if its cost has not fallen by 1/kLeastHeadway in the latter half of a descent.
@@ -37,14 +41,6 @@ constexpr std::uint64_t kEventsOfATurn = 30'000, kRandomTurns = 400;
 constexpr std::uint64_t kMostRelatives = 8, kDetour = 4;
 // A generation has kChildren, and one in kBestIsParent descends from the best version.
 constexpr std::uint64_t kChildren = 16, kBestIsParent = 8;
-
-// The cost of a cause is the effort to read it, in events.
-std::uint64_t Cost(const Shrunk& version) {
-  constexpr std::uint64_t kOfAFault = 60, kOfANode = 20, kOfALine = 8;
-  const scenarios::SeedFileSize size = scenarios::SizeOf(version.file);
-  return version.events + kOfAFault * size.windows + kOfANode * size.nodes +
-         kOfALine * (size.settings + size.requests + size.clients + scenarios::CountTierParts(version.file));
-}
 
 // Recent versions with the violation. Age decides which ones leave, so the family can drift out of a local minimum.
 class Family {
@@ -113,15 +109,17 @@ class Search {
         outcome_(outcome),
         progress_(progress),
         origin_(outcome.first),
+        likely_{outcome.first.file, outcome.monitor, {}},
         passes_(Passes()),
         descent_{outcome.first} {}
 
   void Go() {
     TryPlainest();
     originals_ = AlsoWithLeastCounts(origin_.file);
+    if (!trials_.stopped() && trials_.charged() + origin_.events < Budget()) likely_.cues = CuesOf(origin_.file);
     const std::uint64_t reserve = options_.max_events / kPartForPolish;
     for (;;) {
-      const std::uint64_t limit = Budget() - reserve;
+      const std::uint64_t limit = Budget() - std::min(Budget(), reserve);
       trials_.set_limit(limit);
       Pass* const pass = Next();
       if (trials_.spent() || pass == nullptr) break;
@@ -132,8 +130,9 @@ class Search {
     }
     descent_ = {.best = outcome_.last, .lasts = result_lasts_};
     outcome_.finished = !trials_.spent();
-    trials_.set_limit(options_.more_if_large ? trials_.charged() + reserve : options_.max_events);
+    trials_.set_limit(std::min(trials_.charged() + reserve, WholeBudget()));
     Polish();
+    SearchForLikelier(trials_, WholeBudget(), least_, outcome_, progress_);
   }
 
  private:
@@ -172,14 +171,18 @@ class Search {
     passes.push_back({[this] { Repeat(scenarios::Sooner); }});
     passes.push_back({.turn = [this] { Mutate(); }, .share = 12, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { KeepEnding(); }, .share = 6, .patience = kRandomTurns / 4});
+    passes.push_back({.turn = [this] { Aim(); }, .share = 24, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Edit(); }, .share = 48, .patience = kRandomTurns});
     passes.push_back({.turn = [this] { Breed(); }, .share = 48, .patience = kRandomTurns});
     return passes;
   }
 
   [[nodiscard]] std::uint64_t Budget() const {
-    if (!options_.more_if_large || outcome_.last.events <= kSmallRun) return options_.max_events;
-    return options_.max_events * (outcome_.last.events > kLargeRun ? kTimesIfLarge : kTimesIfNotSmall);
+    if (options_.more_if_large && outcome_.last.events <= kSmallRun) return options_.max_events;
+    return WholeBudget() / 100 * kPercentForSize;
+  }
+  [[nodiscard]] std::uint64_t WholeBudget() const {
+    return options_.max_events * (options_.more_if_large ? kTimesIfLarge : 1);
   }
 
   // A small budget must reach the later passes too.
@@ -255,6 +258,29 @@ class Search {
       const Versions& sources = number % 2 == 0 ? originals_ : latest;
       return scenarios::RandomCandidate(sources[number / 2 % sources.size()], nodes, number);
     });
+  }
+
+  // A violation that needs a fault in the right millisecond survives no removal, and no small storm meets it by chance.
+  // So this pass keeps few faults, and ties them to the events that they followed in the original.
+  void Aim() {
+    constexpr std::uint64_t kMostEvents = 1'500, kMostEdits = 4;
+    if (likely_.cues.empty() || best().events <= kSmallRun) return;
+    Sample(std::min(kMostEvents, Longest()), [&](std::uint64_t number) {
+      scenarios::Dice dice(~number);
+      SeedFile file = WithSeed(best().file, number);
+      const auto all = static_cast<std::size_t>(file.windows_size());
+      if (dice.OneIn(3)) {
+        file = scenarios::RandomCandidate(dice.ElementOf(originals_), file.scenario().cluster().nodes(), number);
+      } else {
+        file = WithoutParts(file, Part::kWindow, 0, all - std::min<std::size_t>(all, dice.OneOf({1, 1, 2, 3})));
+        if (!dice.OneIn(4)) TakeOne(scenarios::WithFewerNodes(file), file, dice);
+      }
+      for (int i = 0; i < file.windows_size(); ++i) likely_.Tie(file, dice);
+      if (all > kFewFaults || best().events > kMostEvents) likely_.PassOtherViolations(file);
+      for (std::uint64_t edits = dice.Below(kMostEdits); edits > 0; --edits) likely_.Edit(file, dice);
+      return file;
+    });
+    descent_.best = AsItHappened(best());  // the other passes go by the windows' times
   }
 
   // Versions that violate under many seeds leave more relatives, so the mutations drift towards such versions.
@@ -469,6 +495,7 @@ class Search {
   const std::function<void(const ShrinkOutcome&)>& progress_;
   Shrunk origin_;  // of every descent
   Versions originals_;
+  LikelyEdits likely_;  // with the cues of the origin
   std::vector<Pass> passes_;
   Descent descent_;
   std::uint64_t effort_ = 1;       // of the current turn
