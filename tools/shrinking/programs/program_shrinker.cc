@@ -2,12 +2,14 @@
 
 #include <algorithm>
 #include <chrono>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
 
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/shrinking/driver.h"
+#include "tools/shrinking/programs/likely_scripts.h"
 #include "tools/shrinking/programs/program_trials.h"
 #include "tools/shrinking/programs/script_attempts.h"
 #include "tools/shrinking/programs/script_edits.h"
@@ -62,6 +64,8 @@ class ProgramSearch {
     FindMildestFileSystem();
     Simplify();
     outcome_.finished = !spent();
+    RoundTimes();
+    if (is_readable()) RaiseRate();
     Conclude();
     return std::move(outcome_);
   }
@@ -169,12 +173,16 @@ class ProgramSearch {
         });
   }
 
+  [[nodiscard]] bool FailsAlike(const ProgramTrial& trial) const {
+    const sim::Report& original = adopted_.front().report;
+    return trial.script && trial.report.cut_short.empty() &&
+           IsSameFailure(*trial.report.violation, *original.violation) &&
+           trial.report.known_gap.empty() == original.known_gap.empty();
+  }
+
   bool Consider(ProgramTrial trial) {
     Charge(trial);
-    const sim::Report& original = adopted_.front().report;
-    const bool is_good =
-        trial.script && trial.report.cut_short.empty() && IsSameFailure(*trial.report.violation, *original.violation) &&
-        trial.report.known_gap.empty() == original.known_gap.empty() && SizeOf(*trial.script) <= SizeOf(best());
+    const bool is_good = FailsAlike(trial) && SizeOf(*trial.script) <= SizeOf(best());
     if (is_good) Adopt(std::move(trial));
     progress_(outcome_);
     return is_good;
@@ -192,12 +200,47 @@ class ProgramSearch {
     adopted_.push_back(std::move(trial));
   }
 
-  // The best script omits the parts after its violation, so it may not have run in this form. After a stop, the result
-  // is the last run that failed, without confirmation.
-  void Conclude() {
+  // The best script omits the parts after its violation, so it may not have run in this form.
+  void RoundTimes() {
     for (const SeedFile& file : {FileOf(InWholeMilliseconds(best())), FileOf(best())}) {
       if (driver_.stopped() || (tried_.insert(IdOf(file)).second && Consider(TryPrograms(file, limits_)))) break;
     }
+  }
+
+  // A rebuild changes a run as another seed does. So a version that needs its seed gives way to one that fails under
+  // many: first under half of them, else under a quarter.
+  void RaiseRate() {
+    const std::vector<SeedFile> files = LikelierFiles(best());
+    for (const std::size_t one_in : {2, 4}) {
+      if (FailsOften(RecordBest(), one_in)) return;
+      for (const SeedFile& file : files) {
+        if (std::optional<ProgramTrial> trial = FailsOften(file, one_in)) return Adopt(*std::move(trial));
+      }
+    }
+  }
+
+  // Runs fresh seeds until they fall behind the share. If they do not, returns a violated run with all of the faults.
+  std::optional<ProgramTrial> FailsOften(const SeedFile& file, std::size_t one_in) {
+    constexpr std::size_t kToConvince = 6;
+    std::optional<ProgramTrial> found;
+    std::size_t violated = 0;
+    driver_.TryInOrder(
+        kToConvince * one_in + 1,
+        [&, first = fresh_seed_](std::size_t i) { return TryPrograms(trials::WithSeed(file, first + i), limits_); },
+        [&](std::size_t i, ProgramTrial trial) {
+          ++fresh_seed_;
+          Charge(trial);
+          progress_(outcome_);
+          if (!FailsAlike(trial)) return i >= (violated + 1) * one_in;
+          if (!found && std::cmp_equal(trial.report.windows.size(), file.windows_size())) found = std::move(trial);
+          return ++violated == kToConvince;
+        });
+    if (violated < kToConvince) found.reset();
+    return found;
+  }
+
+  // After a stop, the result is the last run that failed, without confirmation.
+  void Conclude() {
     SeedFile recorded = RecordBest();
     while (adopted_.size() > 1 && !driver_.stopped() && !Repeats(recorded)) {
       adopted_.resize(adopted_.size() / 2);  // the original is confirmed
@@ -235,6 +278,7 @@ class ProgramSearch {
   trials::Driver driver_;
   std::vector<ProgramTrial> adopted_;  // from the original to the best
   std::set<core::Fingerprint> tried_;
+  std::uint64_t fresh_seed_ = 1;
   core::Duration ready_ = core::Duration::max();  // the earliest answer in any of those runs
 };
 

@@ -2,7 +2,8 @@
 //
 // It can afford a few hundred trials at most. So it guesses first (script_guesses.h), and then removes parts from the
 // end, which leaves the run before them unchanged. Each edit gets a few attempts (script_attempts.h), and more if the
-// script stays large. Only the result is confirmed by a second run.
+// script stays large. The rest of the budget raises the share of failing seeds (likely_scripts.h). Only the result is
+// confirmed by a second run.
 #pragma once
 
 #include <functional>

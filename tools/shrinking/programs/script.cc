@@ -41,6 +41,7 @@ scenarios::SeedFile FrameOf(scenarios::SeedFile file, const sim::Plan& plan, con
   file.clear_windows();
   file.clear_requests();
   file.clear_expected();
+  file.clear_rate();
   scenarios::Scenario& scenario = *file.mutable_scenario();
   scenario.clear_faults();
   if (!scenario.cluster().kernel().file_system().empty() || !report.programs->file_system.empty()) {

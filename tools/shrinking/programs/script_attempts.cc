@@ -97,6 +97,23 @@ Script Attempt(Script script, std::uint32_t number) {
   return UnderFirstLeader(std::move(script));
 }
 
+std::vector<Script> WithEachAim(const Script& script) {
+  std::vector<Script> versions;
+  for (const auto aim : {AtWorstMomentWithoutLuck, AtSameAction, Unchanged, AtFirstLandmark}) {
+    for (Fault& fault : versions.emplace_back(script).faults) {
+      aim(script, fault);
+      // Under another seed, another node may act first.
+      if (script.nodes() > 1 && script.has_equal_nodes() && fault.when && fault.nodes.size() == 1 &&
+          fault.when->node == fault.nodes[0] && fault.nodes[0] == fault.leader) {
+        fault.when->node.reset();
+        fault.targets = {"trigger"};
+      }
+      TargetLeader(fault);
+    }
+  }
+  return versions;
+}
+
 std::vector<Script> WithPlainerTrigger(const Script& script, std::size_t place) {
   std::vector<Script> versions;
   const Fault& fault = script.faults[place];

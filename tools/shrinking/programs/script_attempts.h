@@ -16,6 +16,9 @@ namespace tools::scripts {
 // Attempts count from 0, the most promising one. Some of the first ones may be equal.
 Script Attempt(Script script, std::uint32_t number);
 
+// The ways to tie the faults to actions and to the leader, the most promising one first. Some may be equal.
+std::vector<Script> WithEachAim(const Script& script);
+
 // Versions in which a fault's trigger has no delay or a round one, the plainest first.
 std::vector<Script> WithPlainerTrigger(const Script& script, std::size_t place);
 

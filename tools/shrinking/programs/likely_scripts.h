@@ -1,0 +1,16 @@
+// Likely scripts: versions of a small script that may fail under more seeds.
+//
+// The seed decides who leads, how long a start takes, and what a disk loses. These versions depend less on that: their
+// faults follow actions and roles, their steps are further apart, and their requests reach every node.
+#pragma once
+
+#include <vector>
+
+#include "tools/shrinking/programs/script.h"
+
+namespace tools::scripts {
+
+// The easiest to read come first. All have the script's seed, and differ from its own file.
+std::vector<scenarios::SeedFile> LikelierFiles(const Script& script);
+
+}  // namespace tools::scripts
