@@ -546,9 +546,10 @@ void DescribeFuzz(Command& command) {
   command.Add("--violations-exit", violations_exit, "the exit status after violations; 0 suits a shard (default: 1)")
       .OneOf({"0", "1"});
   auto& shrink_events = command.Variable<std::optional<std::uint64_t>>();
-  command.AddCount("--shrink-events", shrink_events,
-                   "event budget for shrinking each violation (default: 5000000; up to five times that for a large run "
-                   "of a protocol)");
+  command.AddCount(
+      "--shrink-events", shrink_events,
+      "event budget for shrinking each violation (default: 5000000; up to five times that for a large or rare run "
+      "of a protocol)");
   auto& no_shrink = command.Variable<bool>();
   command.Add("--no-shrink", no_shrink, "save violations as found, without shrinking, ablation or pictures")
       .Excludes({"--shrink-events"});

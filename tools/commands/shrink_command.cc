@@ -3,9 +3,10 @@
 #include <filesystem>
 
 #include "scenarios/format/seed_file.h"
+#include "scenarios/format/seed_summary.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/shrinking/finding.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
@@ -32,11 +33,13 @@ void ShowProgress(Progress& progress, const ShrinkOutcome& outcome) {
 
 std::string Text(const ShrinkOutcome& outcome, const std::string& output, const Counterfactuals& ablation,
                  const Style& style) {
+  const auto& rate = outcome.last.file.rate();
+  const std::string rate_line = rate.runs() == 0 ? "" : "rate          " + scenarios::RateText(rate) + "\n";
   return "shrunk        " + style.Bad(outcome.monitor) + "  " + Steps(outcome) + "\n              " +
          Grouped(outcome.runs) + " runs, " + Grouped(outcome.events) + " events" +
          (outcome.finished ? "" : "; ended early: there may be a smaller one") + "\n" +
-         CauseText(outcome.last.file, ablation) + "wrote         " + ShellQuoted(output) + "\nreplay        " +
-         Suggest("replay") + " " + ShellQuoted(output) + "\n";
+         CauseText(outcome.last.file, ablation) + rate_line + "wrote         " + ShellQuoted(output) +
+         "\nreplay        " + Suggest("replay") + " " + ShellQuoted(output) + "\n";
 }
 
 }  // namespace
@@ -58,9 +61,10 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
     return absl::IsFailedPrecondition(outcome.status()) ? kUnexpected : code;
   }
   outcome->last.file.set_shrunk(Steps(*outcome));
-  const absl::StatusOr<SeedFile> recorded = RecordedResult(*outcome, Version());
+  const absl::StatusOr<SeedFile> recorded = FindingOf(*outcome, how, Version());
   const absl::Status saved = recorded.ok() ? scenarios::SaveSeedFile(output, *recorded) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
+  *outcome->last.file.mutable_rate() = recorded->rate();
   Counterfactuals ablation;
   if (!options.output.quiet) ablation = Ablate(outcome->last, outcome->monitor, how);
   if (StopRequested()) ablation = {};  // the counts are incomplete
@@ -83,8 +87,9 @@ void DescribeShrink(Command& command) {
   command.AddAllowPrograms();
   command.AddOutput(options.output);
   command.SetFooter(
-      "Removes faults, requests, nodes and settings as long as the same invariant is violated, then reports the\n"
-      "effect of each remaining part. The result depends only on the seed file and --max-events.\n"
+      "Removes faults, requests, nodes and settings as long as the same invariant is violated, and raises the\n"
+      "share of seeds that violate it. Then reports the effect of each remaining part.\n"
+      "The result depends only on the seed file and --max-events.\n"
       "If interrupted, it writes the smallest version so far.\n"
       "Exit status: 0 written; 1 the file no longer violates any invariant.\n"
       "Examples:\n"

@@ -11,6 +11,7 @@
 #include "tools/experiments/in_order.h"
 #include "tools/experiments/repeat.h"
 #include "tools/fuzzing/symptom.h"
+#include "tools/shrinking/finding.h"
 #include "tools/support/interrupt.h"
 #include "tools/views/explain_text.h"
 
@@ -141,6 +142,10 @@ class Piece {
     return absl::OkStatus();
   }
 
+  [[nodiscard]] ShrinkOptions OptionsOfShrinking() const {
+    return {jobs_, plan_.shrink_events, &StopRequested(), plan_.more_if_large};
+  }
+
   // Shrinks and stores the violation.
   absl::Status LookInto(std::uint64_t run, const sim::Report& report) {
     const FuzzTarget& target = plan_.TargetOf(run);
@@ -150,8 +155,7 @@ class Piece {
     if (absl::Status kept = corpus_.KeepSeed(plan_.Name(), run, as_found); !kept.ok()) return kept;
     if (plan_.shrink_events == 0) return KeepUnshrunk(run, report, as_found);
     if (callbacks_.announce) callbacks_.announce(target, report, corpus_.SeedPath(plan_.Name(), run));
-    const ShrinkOptions options{jobs_, plan_.shrink_events, &StopRequested(), plan_.more_if_large};
-    absl::StatusOr<ShrinkOutcome> shrunk = Shrink(as_found, options, [&](const ShrinkOutcome& so_far) {
+    absl::StatusOr<ShrinkOutcome> shrunk = Shrink(as_found, OptionsOfShrinking(), [&](const ShrinkOutcome& so_far) {
       if (callbacks_.shrinking) callbacks_.shrinking(so_far);
       callbacks_.progress(made_);
     });
@@ -166,8 +170,8 @@ class Piece {
                     ShrinkOutcome shrunk) {
     const FuzzTarget& target = plan_.TargetOf(run);
     shrunk.last.file.set_shrunk(Steps(shrunk));
-    const absl::StatusOr<scenarios::SeedFile> first = HasSpareRuns(target) ? Recorded(as_found, version_) : as_found;
-    const absl::StatusOr<scenarios::SeedFile> smallest = RecordedResult(shrunk, version_);
+    absl::StatusOr<scenarios::SeedFile> first = HasSpareRuns(target) ? Recorded(as_found, version_) : as_found;
+    const absl::StatusOr<scenarios::SeedFile> smallest = FindingOf(shrunk, OptionsOfShrinking(), version_);
     if (!first.ok() || !smallest.ok()) return first.ok() ? smallest.status() : first.status();
     const absl::StatusOr<Explanation> told = ExplanationOf(*smallest);
     if (!told.ok()) return told.status();
@@ -184,6 +188,7 @@ class Piece {
         shrunk,
         CauseText(shrunk.last.file, ablation)};
     const std::string text = ExplainedStory(*told, false, {}) + "matters\n" + discovery.explanation;
+    if (HasSpareRuns(target) && !corpus_.Has(cause)) AddRate(*first, OptionsOfShrinking());
     const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";
     if (StopRequested()) return absl::CancelledError();
     if (absl::Status kept = corpus_.Keep(discovery.finding, *first, *smallest, text, page); !kept.ok()) return kept;

@@ -360,6 +360,13 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
     out.EndObject();
   }
   out.EndArray();
+  if (const auto& rate = outcome.last.file.rate(); rate.runs() > 0) {
+    out.Key("rate");
+    out.BeginObject();
+    out.Whole("violated", rate.violated());
+    out.Whole("runs", rate.runs());
+    out.EndObject();
+  }
   out.EndObject();
   return out.Take() + "\n";
 }
