@@ -134,10 +134,25 @@ void Batch::AppendWire(std::string& out) const {
 
 bool Batch::ReadWire(core::WireReader& in, Batch& into) {
   const std::string_view bytes = in.Bytes(in.Length());
-  absl::StatusOr<Batch> batch = in.ok ? FromBytes(std::string(bytes)) : Batch();
-  in.ok = in.ok && batch.ok();
-  if (in.ok) into = *std::move(batch);
-  return in.ok;
+  if (!in.ok) return false;
+  // Decoding a large batch can take longer than a heartbeat, after which its sender repeats it. If every copy took as
+  // long, a busy node would never catch up.
+  constexpr std::size_t kLargeBytes = std::size_t{1} << 20, kMostRemembered = 32;
+  thread_local std::vector<std::weak_ptr<const Rep>> decoded;
+  const bool is_large = bytes.size() >= kLargeBytes;
+  for (std::size_t i = 0; is_large && i < decoded.size(); ++i) {
+    std::shared_ptr<const Rep> known = decoded[i].lock();
+    if (known == nullptr || known->bytes != bytes) continue;
+    into.rep_ = std::move(known);
+    return true;
+  }
+  absl::StatusOr<Batch> batch = FromBytes(std::string(bytes));
+  in.ok = batch.ok();
+  if (!in.ok) return false;
+  into = *std::move(batch);
+  if (is_large) decoded.insert(decoded.begin(), into.rep_);
+  if (decoded.size() > kMostRemembered) decoded.pop_back();
+  return true;
 }
 
 std::string ToBytes(TraceId id) {

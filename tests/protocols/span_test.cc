@@ -259,5 +259,18 @@ TEST(Batch, EncodesAndDecodesAsAFieldOfAStruct) {
   EXPECT_FALSE(broken.ok);
 }
 
+TEST(Batch, DecodesARepeatOfALargeBatchOnlyOnce) {
+  const auto receive = [](char letter) {
+    ExportTraceServiceRequest request = OneSpan();
+    TheSpan(request).set_name(std::string(std::size_t{1} << 20, letter));
+    Batch received;
+    EXPECT_TRUE(core::FromWire(core::ToWire(BatchOf(request)), received));
+    return received;
+  };
+  const Batch first = receive('a'), other = receive('b'), repeat = receive('a');
+  EXPECT_EQ(repeat.spans().data(), first.spans().data());
+  EXPECT_NE(other.fingerprint(), first.fingerprint());
+}
+
 }  // namespace
 }  // namespace tracing::span_test

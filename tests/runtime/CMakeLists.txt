@@ -7,6 +7,8 @@ foreach(script ${scripts})
   set_tests_properties(${name} PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77
     ENVIRONMENT "FAULTLINE=$<TARGET_FILE:faultline>;FAULTLINE_NODE=$<TARGET_FILE:faultline-node>")
 endforeach()
+# Three nodes decode the largest export at the same time, against real timeouts.
+set_tests_properties(node.requests PROPERTIES PROCESSORS 2)
 
 add_test(NAME node.guide
   COMMAND sh ${PROJECT_SOURCE_DIR}/tests/docs/guide.sh protocols/running $<TARGET_FILE:faultline> $<TARGET_FILE:faultline-node> curl)

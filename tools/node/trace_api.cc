@@ -44,6 +44,19 @@ TraceApi::Export TraceApi::Read(const HttpRequest& request) {
   return {Success(request.type, rejected), tracing::Join(spans)};
 }
 
+// On a busy machine, decoding a large export can stop the node for longer than an election timeout, and the export is
+// then refused. Its retry must not stop the node again.
+TraceApi::Export TraceApi::ReadOnce(const HttpRequest& request) {
+  if (request.method != "POST" || request.body.size() < limits::kMiB) return Read(request);
+  core::Fingerprint key = core::FingerprintOf(request.body);
+  key.MixBytes(request.type);
+  if (!last_large_ || last_large_->first != key) {
+    last_large_.reset();
+    last_large_.emplace(key, Read(request));
+  }
+  return last_large_->second;
+}
+
 std::variant<HttpResponse, tracing::TraceId> TraceApi::TraceOf(const HttpRequest& request) {
   if (!request.path.starts_with(std::string(kPath) + "/"))
     return HttpResponse{404, "with --store spans, the paths are /v1/traces, /v1/traces/ID and /status"};

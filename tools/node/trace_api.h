@@ -7,6 +7,7 @@
 #include <chrono>
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <utility>
 #include <variant>
@@ -27,7 +28,7 @@ class TraceApi {
   template <class N>
   std::variant<HttpResponse, Call<N>> Translate(const HttpRequest& request, const N& node) {
     if (request.path != kPath) return TranslateRead(request, node);
-    Export read = Read(request);
+    Export read = ReadOnce(request);
     // A log is applied only once a majority has it, so a repeat needs no new entry.
     if (read.batch.spans().empty() || (kHasLog<N> && HasAll(read.batch))) return std::move(read.response);
     Call<N> call{{}, [this, response = std::move(read.response)](const typename N::Reply&) {
@@ -117,12 +118,14 @@ class TraceApi {
   }
 
   static Export Read(const HttpRequest& request);
+  Export ReadOnce(const HttpRequest& request);
   static std::variant<HttpResponse, tracing::TraceId> TraceOf(const HttpRequest& request);
   [[nodiscard]] bool HasAll(const tracing::Batch& batch) const;
   [[nodiscard]] HttpResponse Find(tracing::TraceId trace, bool as_protobuf, const machines::SpanStore& store) const;
 
   // Built from facts, which wait for the disk. So a reader never sees a span that a crash could take back.
   absl::btree_set<std::pair<tracing::TraceId, core::Fingerprint>> spans_;
+  std::optional<std::pair<core::Fingerprint, Export>> last_large_;  // by its type and body
   bool lags_ = false;  // the store may lack spans that it had before the last start
 };
 
