@@ -548,8 +548,7 @@ void DescribeFuzz(Command& command) {
   auto& shrink_events = command.Variable<std::optional<std::uint64_t>>();
   command.AddCount(
       "--shrink-events", shrink_events,
-      "event budget for shrinking each violation (default: 5000000; up to five times that for a large or rare run "
-      "of a protocol)");
+      "event budget for shrinking each violation (default: 5000000; up to five times that for a large or rare run)");
   auto& no_shrink = command.Variable<bool>();
   command.Add("--no-shrink", no_shrink, "save violations as found, without shrinking, ablation or pictures")
       .Excludes({"--shrink-events"});

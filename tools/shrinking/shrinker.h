@@ -40,7 +40,7 @@ struct ShrinkOptions {
   std::uint32_t jobs = 1;
   std::uint64_t max_events = 45'000'000;  // budget for all runs together; starting a run costs 350
   const std::atomic<bool>* stop = nullptr;
-  bool more_if_large = false;  // a protocol's run that is still large or rare gets up to five times the budget
+  bool more_if_large = false;  // a run that is still large or rare gets up to five times the budget; programs twice
 };
 
 struct ShrinkOutcome {

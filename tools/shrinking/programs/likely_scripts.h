@@ -10,7 +10,7 @@
 
 namespace tools::scripts {
 
-// The easiest to read come first. All have the script's seed, and differ from its own file.
+// The easiest to read come first. The script's own file is among them.
 std::vector<scenarios::SeedFile> LikelierFiles(const Script& script);
 
 }  // namespace tools::scripts

@@ -47,6 +47,7 @@ class ProgramSearch {
                 const std::function<void(const ShrinkOutcome&)>& progress)
       : progress_(progress),
         limits_{.calls = kMostCallsFactor * original.calls, .stop = options.stop},
+        whole_budget_(options.max_events * (options.more_if_large ? 2 : 1)),
         driver_(options, outcome_, 1) {
     Charge(original);
     Adopt(std::move(original));
@@ -65,7 +66,8 @@ class ProgramSearch {
     Simplify();
     outcome_.finished = !spent();
     RoundTimes();
-    if (is_readable()) RaiseRate();
+    driver_.set_limit(whole_budget_);
+    if (best().faults.size() <= kReadableFaults) RaiseRate();
     Conclude();
     return std::move(outcome_);
   }
@@ -212,9 +214,11 @@ class ProgramSearch {
   void RaiseRate() {
     const std::vector<SeedFile> files = LikelierFiles(best());
     for (const std::size_t one_in : {2, 4}) {
-      if (FailsOften(RecordBest(), one_in)) return;
       for (const SeedFile& file : files) {
-        if (std::optional<ProgramTrial> trial = FailsOften(file, one_in)) return Adopt(*std::move(trial));
+        std::optional<ProgramTrial> trial = FailsOften(file, one_in);
+        if (!trial) continue;
+        if (IdOf(file) != IdOf(FileOf(best()))) Adopt(*std::move(trial));
+        return;
       }
     }
   }
@@ -274,6 +278,7 @@ class ProgramSearch {
 
   const std::function<void(const ShrinkOutcome&)>& progress_;
   TrialLimits limits_;
+  const std::uint64_t whole_budget_;  // including the search for a higher rate
   ShrinkOutcome outcome_;
   trials::Driver driver_;
   std::vector<ProgramTrial> adopted_;  // from the original to the best

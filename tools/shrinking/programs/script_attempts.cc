@@ -53,6 +53,13 @@ void AtWorstMomentWithoutLuck(const Script& script, Fault& fault) {
   if (script.key || fault.landmark) fault.params = {{"keeps", script.key ? "synced" : "all"}};
 }
 
+// The disk has the most to lose or tear just before its sync.
+void AtNextWrite(const Script& script, Fault& fault) {
+  const Duration write = LastWriteBy(script, fault.begin);
+  if (!fault.is_crash() || write <= LastRestartBy(script, fault.begin)) return;
+  fault.when = {.what = "Wrote", .from = {}, .node = {}, .since = write};
+}
+
 struct Approach {
   void (*aim)(const Script&, Fault&);
   bool keeps_seed;
@@ -99,7 +106,7 @@ Script Attempt(Script script, std::uint32_t number) {
 
 std::vector<Script> WithEachAim(const Script& script) {
   std::vector<Script> versions;
-  for (const auto aim : {AtWorstMomentWithoutLuck, AtSameAction, Unchanged, AtFirstLandmark}) {
+  for (const auto aim : {AtWorstMomentWithoutLuck, AtSameAction, Unchanged, AtFirstLandmark, AtNextWrite}) {
     for (Fault& fault : versions.emplace_back(script).faults) {
       aim(script, fault);
       // Under another seed, another node may act first.
