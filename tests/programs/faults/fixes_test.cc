@@ -1,0 +1,89 @@
+// A seed file of programs judges the programs of its own checkout, and passes only after a change of them.
+#include <filesystem>
+#include <string>
+
+#include "absl/strings/str_replace.h"
+#include "gmock/gmock.h"
+#include "tests/harness/workspace.h"
+#include "tests/programs/guests.h"
+
+namespace fixes_test {
+namespace {
+
+namespace fs = std::filesystem;
+using testing::AllOf;
+using testing::ContainsRegex;
+using testing::HasSubstr;
+
+constexpr const char* kScenario = R"(
+  cluster { programs { nodes: 1 recovery_timeout: "1s" $PROGRAM } kernel { tcp_splits: "0%" } disk { sync_latency: "20ms" } }
+  workload { clients: 1 keys: 2 think: "100ms" client { command: "'$GUESTS/register_store' client correct" } }
+  faults { kind: "crash" when: "Replied 'write'" lasts: "1s" params { key: "keeps" value: "synced" } }
+  run { duration: "1s" })";
+
+class FixOfPrograms : public testing::Test, public harness::Workspace {
+ protected:
+  // The checkout "a" has a faulty server, and its finding.
+  void Record(const std::string& program = R"(command: "./server")") {
+    Build("a", "early_reply");
+    Write("a/sim/s.txtpb", absl::StrReplaceAll(kScenario, {{"$PROGRAM", program}, {"$GUESTS", GUESTS}}));
+    fs::create_directories(Path("a/tests/seeds"));
+    Exits(1, "run a/sim/s.txtpb --allow-programs --seeds 1..3 --save found.seed");
+    Exits(0, "shrink found.seed --allow-programs --quiet --max-events 600000 -o a/tests/seeds/x.seed");
+  }
+  void Build(const std::string& checkout, const std::string& flaw, const std::string& before = "") {
+    Write(checkout + "/sim/server",
+          "#!/bin/sh\n" + before + "\nexec '" GUESTS "/register_store' server " + flaw + "\n");
+    fs::permissions(Path(checkout + "/sim/server"), fs::perms::owner_all);
+  }
+  std::string Replay(int code, const std::string& checkout) {
+    return Exits(code, "replay --allow-programs --expect holds --max-events 500000 " + checkout + "/tests/seeds");
+  }
+  void ExpectEachCheckoutToRunItsOwnServer() {
+    fs::copy(Path("a"), Path("b"), fs::copy_options::recursive);
+    Build("a", "correct");
+    EXPECT_THAT(Replay(1, "b"), ContainsRegex("programs .*/b/sim/server"));
+    EXPECT_THAT(Replay(0, "a"), ContainsRegex("FIXED .*programs .*/a/sim/server"));
+  }
+};
+
+TEST_F(FixOfPrograms, ALogLineFixesNothingAndNeitherDoesRefusingToWork) {
+  Record();
+  Build("a", "early_reply", "echo starting");
+  EXPECT_THAT(Replay(1, "a"), HasSubstr("DIVERGED"));
+  Build("a", "refuses write 0");
+  EXPECT_NE(Faultline("replay --allow-programs --expect holds --max-events 500000 a/tests/seeds").code, 0);
+}
+
+TEST_F(FixOfPrograms, ASecondCheckoutNeverRunsTheFirstOnesProgram) {
+  Write("a/.git", "");
+  Record();
+  ExpectEachCheckoutToRunItsOwnServer();
+  fs::remove(Path("b/sim/server"));
+  EXPECT_THAT(Replay(3, "b"), ContainsRegex("no such program: .*/b/sim/server"));
+}
+
+TEST_F(FixOfPrograms, ACopyWithoutARepositoryIsACheckoutToo) {
+  Record();
+  ExpectEachCheckoutToRunItsOwnServer();
+  fs::remove_all(Path("a"));
+  EXPECT_THAT(Replay(1, "b"), HasSubstr("REPRODUCED"));
+}
+
+TEST_F(FixOfPrograms, AFixOfACopiedFileTakesEffect) {
+  Write("a/.git", "");
+  Record(R"(command: "sh server" files { from: "server" })");
+  ExpectEachCheckoutToRunItsOwnServer();
+  fs::remove(Path("b/sim/server"));
+  EXPECT_THAT(Replay(1, "b"), HasSubstr("REPRODUCED"));  // by the seed file's own copy
+}
+
+TEST_F(FixOfPrograms, AViolationThatVanishesWithoutAChangeOfTheProgramsIsUndecided) {
+  Record();
+  const std::string file = "a/tests/seeds/x.seed";
+  Write(file, absl::StrReplaceAll(Read(file), {{"\"synced\"", "\"all\""}, {"libc.so", "libc.so.5"}}));
+  EXPECT_THAT(Replay(2, "a"), AllOf(HasSubstr("UNDECIDED"), HasSubstr("the programs are unchanged")));
+}
+
+}  // namespace
+}  // namespace fixes_test
