@@ -36,10 +36,12 @@ std::size_t FindOutside(std::string_view text, char wanted) {
   return kNowhere;
 }
 
-// "k1:" of "k1:5". Empty if the part is no entry of a map.
+// "k1:" of "k1:5", and "n0:7:" of "n0:7:Data{}". Empty if the part is no entry of a map.
 std::string_view KeyOf(std::string_view part) {
-  const std::size_t colon = FindOutside(part, ':');
-  return part.substr(0, colon == kNowhere ? 0 : colon + 1);
+  std::size_t size = 0;
+  for (std::size_t colon = FindOutside(part, ':'); colon != kNowhere; colon = FindOutside(part.substr(size), ':'))
+    size += colon + 1;
+  return part.substr(0, size);
 }
 
 bool IsPlain(std::string_view value) { return value.size() <= kShortValue && value.find(':') == kNowhere; }
@@ -123,7 +125,7 @@ std::string OfMap(Parts& before, Parts& after, int depth) {
     }
   }
   for (const std::string_view entry : gone) {
-    if (!entry.empty()) AddEdit(edits, "removed", entry.substr(0, FindOutside(entry, ':')));
+    if (!entry.empty()) AddEdit(edits, "removed", entry.substr(0, KeyOf(entry).size() - 1));
   }
   return edits;
 }
@@ -150,6 +152,7 @@ std::string OfList(Parts& before, Parts& after, int depth) {
 // A flag is printed only while it is set, so the fields with brackets are paired by their order among themselves.
 std::string OfStruct(Parts& before, const Parts& after, int depth) {
   const auto is_word = [](std::string_view field) { return field.find_first_of("[{") == kNowhere; };
+  const Parts all_before = before;
   if (before.size() != after.size()) std::erase_if(before, is_word);
   const bool by_position = before.size() == after.size();
   const auto words = static_cast<std::size_t>(std::ranges::count_if(after, is_word));
@@ -157,9 +160,13 @@ std::string OfStruct(Parts& before, const Parts& after, int depth) {
   std::string fields;
   auto old = before.begin();
   for (const std::string_view field : after) {
-    if (!fields.empty()) fields += ' ';
     const std::string_view was = by_position || !is_word(field) ? *old++ : field;
-    fields += was == field && !IsPlain(field) ? "…" : OfValue(was, field, depth);
+    // A field with a name needs no neighbours to be recognised.
+    const bool is_named = FindOutside(field, '=') != kNowhere;
+    const bool is_left_out = is_named ? std::ranges::count(all_before, field) > 0 : was == field && !IsPlain(field);
+    if (is_named && is_left_out && fields.ends_with("…")) continue;
+    if (!fields.empty()) fields += ' ';
+    fields += is_left_out ? "…" : OfValue(was, field, depth);
   }
   return fields;
 }

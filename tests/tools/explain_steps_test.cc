@@ -35,6 +35,7 @@ std::string OfRun(const std::string& run, const std::string& options = "") {
 TEST(ExplainSteps, AMapShowsOnlyTheEntriesThatDiffer) {
   EXPECT_EQ(Difference("[a:1 b:2 c:3]", "[b:2 c:4 d:5]"), "[changed c:4, added d:5, removed a]");
   EXPECT_EQ(Difference("[a:1]", "[]"), "[removed a]");
+  EXPECT_EQ(Difference("[n0:1:x n0:2:y]", "[n0:2:y n0:3:z]"), "[added n0:3:z, removed n0:1]");
   EXPECT_EQ(Difference("[a:[x:1 y:2] b:[]]", "[a:[x:1 y:3] b:[]]"), "[changed a:[changed y:3]]");
   EXPECT_EQ(Difference("[Key{1 2}:one two]", "[Key{1 2}:one three]"), "[changed Key{1 2}:one three]");
   EXPECT_EQ(Difference("Leader{t1 [a:1] [b:1]}", "Leader{t1 ready [a:1] [b:1 c:2]}"), "Leader{t1 ready … [added c:2]}");
@@ -46,6 +47,10 @@ TEST(ExplainSteps, SoDoesALongList) {
   EXPECT_EQ(Difference("[1" + middle + "]", "[1" + middle + " batch(7 spans)]"), "[added batch(7 spans)]");
   EXPECT_EQ(Difference("[1" + middle + " 2]", "[1" + middle + " 3]"), "[changed #101:3]");
   EXPECT_EQ(Difference("[1 2" + middle + "]", "[2" + middle + " 3]"), "[added 3, removed 1]");
+}
+
+TEST(ExplainSteps, ALongStructLeavesOutItsUnchangedNamedFields) {
+  EXPECT_EQ(Difference("S{a=1 b=[x:1] c=3 d=4 e=5}", "S{a=1 b=[x:1] c=4 ready d=4 e=5}"), "S{… c=4 ready …}");
 }
 
 TEST(ExplainSteps, OtherValuesAreShownWhole) {
