@@ -132,9 +132,13 @@ Witness::Witness(const collector::Traffic& traffic, const collector::Assignment&
     : backend_(backend), accounts_(std::make_unique<Accounts>(traffic, assignment, backend)) {}
 Witness::~Witness() = default;
 
-std::span<const invariants::FactTag> Witness::Facts() { return core::internal::kTagsOf<facts::OfWitness>; }
+std::span<const invariants::FactTag> Witness::Facts() {
+  return core::internal::kTagsOf<core::JoinVariants<facts::OfWitness, std::variant<Step>>>;
+}
 
 void Witness::Judge(Step& step, invariants::internal::Seats& panel) {
+  // No invariant listens to the step itself, but a story does.
+  panel.OnSupplied(step.context->self, std::variant_size_v<facts::OfWitness>, &step);
   accounts_->Judge(step, panel);
   step.claims.clear();
   step.calls.clear();
