@@ -48,13 +48,7 @@ struct ActWords {
   }
   std::string operator()(const acts::IsKilled& /*act*/) const { return "is killed"; }
   std::string operator()(const acts::Exits& act) const {
-    // The numbers of x86-64 Linux, from 1; see signal(7).
-    constexpr std::array kSignals{"HUP",  "INT",  "QUIT", "ILL",  "TRAP", "ABRT", "BUS", "FPE",
-                                  "KILL", "USR1", "SEGV", "USR2", "PIPE", "ALRM", "TERM"};
-    const auto signal = static_cast<std::size_t>(act.exit.signal);
-    if (signal == 0) return absl::StrCat("exits with status ", act.exit.code);
-    if (signal > kSignals.size()) return absl::StrCat("dies of signal ", signal);
-    return absl::StrCat("dies of SIG", kSignals[signal - 1]);
+    return (act.exit.signal == 0 ? "exits " : "dies ") + CauseOfExit(act.exit);
   }
   std::string operator()(const acts::EndsOperation& act) const {
     return absl::StrCat("ends operation ", act.sequence, " with: ", act.error);
@@ -64,6 +58,16 @@ struct ActWords {
 };
 
 }  // namespace
+
+std::string CauseOfExit(sim::programs::Exit exit) {
+  // The numbers of x86-64 Linux, from 1; see signal(7).
+  constexpr std::array kSignals{"HUP",  "INT",  "QUIT", "ILL",  "TRAP", "ABRT", "BUS", "FPE",
+                                "KILL", "USR1", "SEGV", "USR2", "PIPE", "ALRM", "TERM"};
+  const auto signal = static_cast<std::size_t>(exit.signal);
+  if (signal == 0) return absl::StrCat("with status ", exit.code);
+  if (signal > kSignals.size()) return absl::StrCat("of signal ", signal);
+  return absl::StrCat("of SIG", kSignals[signal - 1]);
+}
 
 std::string WordsOf(const Act& act) { return std::visit(ActWords{}, act); }
 

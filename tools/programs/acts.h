@@ -68,6 +68,8 @@ using Act = std::variant<acts::Sends, acts::Logs, acts::TakesRole, acts::UsesFil
 
 // Follows the node's name: "exits with status 3".
 std::string WordsOf(const Act& act);
+// "with status 3" or "of SIGSEGV".
+std::string CauseOfExit(sim::programs::Exit exit);
 
 // As core::Details has it.
 inline int StatusOf(sim::programs::Exit exit) { return exit.signal == 0 ? exit.code : -exit.signal; }
