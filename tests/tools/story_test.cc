@@ -5,6 +5,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "invariants/invariant.h"
 #include "tests/harness/regex.h"
 #include "tests/harness/workspace.h"
 #include "tests/paths.h"
@@ -107,6 +108,97 @@ TEST(Stories, AWaitingSpanSaysWhereAndForWhat) {
                               run { duration: "1m" max_events: 1000 })");
   EXPECT_THAT(here.Exits(0, "explain down.txtpb"),
               ContainsRegex("pause.*service-0 still holds the span .it (waits for the answer|backs off)"));
+}
+
+TEST(Stories, ACollectorWithoutAQueueAnswersAfterTheNextHopAndKeepsNothing) {
+  const Workspace here;
+  here.Write("waiting.txtpb", R"(traces { generated { services: 1 every: "100ms" }
+                                          tiers { name: "gateway" exporters { sending_queue { enabled: false } } } }
+                                 run { duration: "150ms" })");
+  const std::string told = here.Exits(0, "explain waiting.txtpb --trace 17078e1084d81e3e0b6c816c5c1a4260");
+  EXPECT_THAT(told, ContainsRegex("gateway/0 gets the acknowledgement of backend.*gateway/0 acknowledges span"));
+  EXPECT_THAT(told, Not(ContainsRegex("retry|drops|still holds|another copy")));
+}
+
+TEST(Stories, EachCopyHasItsDestination) {
+  const Workspace here;
+  here.Write("two.txtpb", R"(traces { generated { services: 1 every: "100ms" }
+                                      tiers { name: "gateway" exporters { endpoint: "backend" }
+                                              exporters { endpoint: "archive" retry_on_failure { enabled: false } } }
+                                      tiers { name: "archive" store {} } }
+                             faults { kind: "pause" at: "0s" lasts: "10s" targets: "tier:archive" }
+                             run { duration: "10s" })");
+  EXPECT_THAT(
+      here.Exits(0, "explain two.txtpb --trace 17078e1084d81e3e0b6c816c5c1a4260"),
+      ContainsRegex("acknowledgement of backend.*it keeps another copy for archive.*drops span [0-9a-f]+ for archive"));
+}
+
+TEST(Stories, MembersThatShareAQueuesFileAreNotRefused) {
+  const Workspace here;
+  here.Write("shared.txtpb", R"(
+      traces { generated { services: 1 every: "100ms" }
+               tiers { name: "balancer" like: "collector" batch {}
+                       exporters { type: "loadbalancing" endpoint: "gateway"
+                                   protocol { otlp { sending_queue { storage: "file_storage" } } } } }
+               tiers { name: "gateway" nodes: 2 } }
+      run { duration: "1s" })");
+  EXPECT_THAT(here.Exits(0, "explain shared.txtpb"), testing::AllOf(ContainsRegex("drops the span: .* share a file"),
+                                                                    Not(ContainsRegex("for good|permanent"))));
+}
+
+TEST(Stories, AStepHasItsMessageAndItsEffects) {
+  const Workspace here;
+  EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("raft_votes")),
+              ContainsRegex("n1 restarts  => [^\n]*voted_for: n1 -> -.*"
+                            "n1 hears from n0: RequestVote[^\n]*voted_for: - -> n0; sends Vote.t1 granted. to n0"));
+  EXPECT_THAT(
+      here.Exits(0, "explain --no-odds " + Cause("lease_lock_pause")),
+      ContainsRegex("n5 hears from n4: Access[^\n]*after a sync, sends AccessReply[^\n]*\n[^\n]*\\* n5 serves"));
+  EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("stuck_span")),
+              ContainsRegex("n0 has been up since[^\n]*pending: .n1:1"));
+}
+
+TEST(Stories, TheLastSnapshotAndCheckpointAreTold) {
+  const Workspace here;
+  here.Write("lie.txtpb", R"(cluster { protocol: "raft" nodes: 1 config { key: "snapshot_every" value: "2" }
+                                       disk { budget: "unrestricted" } }
+                             workload { clients: 1 }
+                             faults { kind: "sync_lie" at: "1s" lasts: "1s" targets: "all" }
+                             faults { kind: "crash" at: "1.2s" lasts: "10ms" targets: "all"
+                                      params { key: "keeps" value: "synced" } })");
+  EXPECT_THAT(here.Exits(0, "explain lie.txtpb"),
+              ContainsRegex("n0 has a durable checkpoint.*n0 crashes.*n0 restores a snapshot"));
+}
+
+TEST(Stories, ABallotHasOneSpelling) {
+  const Workspace here;
+  for (const std::string options : {"", " --steps"}) {
+    EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("multi_paxos_no_sync") + options),
+                testing::AllOf(HasSubstr("b1.n0"), Not(ContainsRegex("(term|ballot) [0-9]|[ {]t[0-9]"))));
+  }
+}
+
+TEST(Stories, AShrunkFileNamesItsLoadAndTiersAndGetsNoAdviceToShrink) {
+  const std::string told = Workspace().Exits(0, "explain --odds 1 " + Cause("lost_span_tier"));
+  EXPECT_THAT(told, ContainsRegex("necessary.*load +generated . services: 1.*tier +name: .gateway. durable: true"));
+  EXPECT_THAT(told, Not(HasSubstr("shrink")));
+}
+
+TEST(Stories, APictureHasPlainColoursAndAnArrowForEachMessage) {
+  const std::string picture = Workspace().Exits(0, "view --as svg -o - " + Cause("raft_votes"));
+  EXPECT_THAT(picture, Not(HasSubstr("var(")));
+  EXPECT_THAT(picture, ContainsRegex(
+                           "x=.112.[^\n]*>n0<.*x=.176.[^\n]*>n1<.*n1 hears from n0[^\n]*\n<path[^\n]*M112 [0-9]+H172"));
+}
+
+TEST(Names, TheBlamedNodesAreThePartsOfARulingOrElseTheWordsOfItsSentence) {
+  const auto monitor = invariants::Find("vote-once")->make();
+  monitor->Count(invariants::Ruling::Broken(core::NodeId{2}, " read the key n7").With({.key = 7}));
+  sim::Violation violation;
+  violation.explanation = monitor->violation;
+  EXPECT_THAT(tools::NodesOf(violation), testing::ElementsAre(core::NodeId{2}, core::NodeId{7}));
+  violation.details = monitor->details;
+  EXPECT_THAT(tools::NodesOf(violation), testing::ElementsAre(core::NodeId{2}));
 }
 
 TEST(Questions, ATraceOrASpanOfARunThatHolds) {

@@ -22,9 +22,9 @@ namespace {
 std::string SettingsLine(const scenarios::SeedFile& file) {
   const std::size_t count = scenarios::CountParts(file, scenarios::Part::kSetting);
   std::string text;
-  for (std::size_t i = 0; i < count && count <= story::kFewSettings; ++i)
+  for (std::size_t i = 0; i < count && (count <= story::kFewSettings || !file.shrunk().empty()); ++i)
     text += (i == 0 ? "settings      " : "; ") + scenarios::DescribePart(file, scenarios::Part::kSetting, i);
-  return text.empty() ? "" : text + "\n";
+  return (text.empty() ? "" : text + "\n") + LoadText(file);
 }
 
 // The effect of each part of a small cause. For a large cause, a hint to shrink it first.
@@ -34,7 +34,9 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
   if (options.odds == 0) return SettingsLine(*file);
   const scenarios::SeedFileSize size = scenarios::SizeOf(*file);
   constexpr std::size_t kMostParts = 12;
-  if (size.windows + size.requests > kMostParts || !file->has_requests())
+  const bool is_large = size.windows + size.requests > kMostParts, is_shrunk = !file->shrunk().empty();
+  if (is_large && is_shrunk) return SettingsLine(*file);
+  if (is_large || (!is_shrunk && !file->has_requests()))
     return "matters       `" + Suggest("shrink") + " " + ShellQuoted(options.file) +
            "` finds the faults and requests that matter\n";
   if (!EntryFor(*file).efforts.spare_runs && !options.odds_of_programs) return "";

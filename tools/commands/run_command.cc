@@ -272,8 +272,8 @@ void RunSession::ShowStory() {
 
 std::string RunSession::StoryOfProtocols() const {
   constexpr std::size_t kBriefLines = 7;
-  const absl::StatusOr<Explanation> told =
-      Explain(experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false});
+  const absl::StatusOr<Explanation> told = Explain(
+      experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false, .effects = false});
   if (!told.ok() || !told->story) return "";
   std::string text =
       StoryText(*told->story, brief() ? kBriefLines : told->story->most_explained, brief() ? Style{} : style_);

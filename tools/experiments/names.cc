@@ -7,9 +7,11 @@
 #include <set>
 #include <utility>
 
+#include "absl/functional/function_ref.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/tracing/otlp.h"
 #include "scenarios/format/text.h"
@@ -42,6 +44,30 @@ std::uint32_t FirstApplicationOf(const Experiment& experiment) {
          (experiment.protocol->ways.adds_backend ? 1 : 0);
 }
 
+// 5 for the word "n5" and the label 'n'.
+std::optional<std::uint64_t> NumberInWord(std::string_view word, char label) {
+  std::uint64_t number = 0;
+  const char* const end = word.data() + word.size();
+  if (word.size() < 2 || word.front() != label) return std::nullopt;
+  const auto [rest, error] = std::from_chars(word.data() + 1, end, number);
+  return rest == end && error == std::errc() ? std::optional(number) : std::nullopt;
+}
+
+// Replaces each word that is the label with a number, unless its name is empty.
+std::string WithWordsNamed(std::string_view text, char label, absl::FunctionRef<std::string(std::uint64_t)> name_of) {
+  const auto is_letter = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
+  std::string named;
+  while (!text.empty()) {
+    const auto size = static_cast<std::size_t>(std::ranges::find_if_not(text, is_letter) - text.begin());
+    const std::string_view word = text.substr(0, std::max<std::size_t>(size, 1));
+    text.remove_prefix(word.size());
+    const std::optional<std::uint64_t> number = NumberInWord(word, label);
+    const std::string name = number ? name_of(*number) : "";
+    named += name.empty() ? word : name;
+  }
+  return named;
+}
+
 // Stops the run when the span is emitted.
 struct EmissionFinder {
   core::Fingerprint content;
@@ -69,7 +95,7 @@ void NameSpan(const Experiment& experiment, const RunRequest& request, sim::Repo
   const auto& [node, span] = *finder.found;
   const std::string fingerprint = core::Text(span.content);
   const std::string name = SpanLabels(experiment, span.trace).Of(node, span.span).Text();
-  const auto spell = [&](std::string& text) { absl::StrReplaceAll({{"span " + fingerprint, "span " + name}}, &text); };
+  const auto spell = [&](std::string& text) { absl::StrReplaceAll({{fingerprint, name}}, &text); };
   spell(violation.explanation);
   for (sim::MonitorReport& monitor : report.monitors) spell(monitor.explanation);
 }
@@ -109,23 +135,34 @@ std::string NameOfNode(const std::vector<std::string>& names, std::uint32_t node
   return node < names.size() && !names[node].empty() ? names[node] : core::Text(core::NodeId{node});
 }
 
-std::string WithNodeNames(std::string_view text, const std::vector<std::string>& names,
-                          std::vector<core::NodeId>* replaced) {
+std::string WithNodeNames(std::string_view text, const std::vector<std::string>& names) {
   if (names.empty()) return std::string(text);
-  const auto is_letter = [](char c) { return absl::ascii_isalnum(c) || c == '_'; };
-  std::string named;
-  while (!text.empty()) {
-    const auto size = static_cast<std::size_t>(std::ranges::find_if_not(text, is_letter) - text.begin());
-    const std::string_view word = text.substr(0, std::max<std::size_t>(size, 1));
-    text.remove_prefix(word.size());
-    std::uint32_t node = UINT32_MAX;
-    const char* const end = word.data() + word.size();
-    const bool is_named = word.front() == 'n' && std::from_chars(word.data() + 1, end, node).ptr == end &&
-                          node < names.size() && !names[node].empty();
-    named += is_named ? names[node] : word;
-    if (is_named && replaced != nullptr) replaced->push_back(core::NodeId{node});
+  return WithWordsNamed(text, 'n', [&](std::uint64_t node) { return node < names.size() ? names[node] : ""; });
+}
+
+std::vector<core::NodeId> NodesOf(const sim::Violation& violation) {
+  std::vector<core::NodeId> nodes = violation.details.nodes;
+  if (!nodes.empty()) return nodes;
+  const std::vector<std::string> words = absl::StrSplit(violation.explanation, absl::ByAnyChar(" ,:;()'"));
+  for (const std::string& word : words) {
+    if (const auto node = NumberInWord(word, 'n')) nodes.push_back(core::NodeId{static_cast<std::uint32_t>(*node)});
   }
-  return named;
+  return nodes;
+}
+
+BallotNames::BallotNames(const Experiment& experiment)
+    : nodes_(experiment.protocol->origin == Origin::kShipped && experiment.protocol->name == "multi_paxos"
+                 ? experiment.scenario.plan.nodes
+                 : 0) {}
+
+std::string BallotNames::Term(core::Epoch epoch) const {
+  return are_used() ? "ballot " + In(core::Text(epoch)) : absl::StrCat("term ", epoch.value);
+}
+
+std::string BallotNames::In(std::string_view text) const {
+  if (!are_used()) return std::string(text);
+  return WithWordsNamed(text, 't',
+                        [&](std::uint64_t epoch) { return absl::StrCat("b", epoch / nodes_, ".n", epoch % nodes_); });
 }
 
 std::string SpanLabel::Text() const {
@@ -161,15 +198,18 @@ SpanLabel SpanLabels::Of(core::NodeId application, std::uint64_t id) const {
 
 void AddNames(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
   report.node_names = NodeNamesOf(experiment);
-  if (report.node_names.empty()) return;
-  for (sim::MonitorReport& monitor : report.monitors)
-    monitor.explanation = WithNodeNames(monitor.explanation, report.node_names);
-  for (sim::Shortfall& shortfall : report.shortfalls) shortfall.text = WithNodeNames(shortfall.text, report.node_names);
+  const BallotNames ballots(experiment);
+  if (report.node_names.empty() && !ballots.are_used()) return;
+  const auto name = [&](std::string& text) { text = WithNodeNames(ballots.In(text), report.node_names); };
+  for (sim::MonitorReport& monitor : report.monitors) name(monitor.explanation);
+  for (sim::Shortfall& shortfall : report.shortfalls) name(shortfall.text);
   if (!report.violation) return;
   sim::Violation& violation = *report.violation;
   // The sentence about a failed process quotes its output, which must stay as it is.
-  if (violation.details.unquoted.empty())
-    violation.explanation = WithNodeNames(violation.explanation, report.node_names, &violation.details.nodes);
+  if (violation.details.unquoted.empty()) {
+    violation.details.nodes = NodesOf(violation);
+    name(violation.explanation);
+  }
   if (violation.details.span && request.extras.seeks_causes && !request.fresh) NameSpan(experiment, request, report);
 }
 

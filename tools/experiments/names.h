@@ -18,9 +18,24 @@ namespace tools {
 // As sim::Report::node_names has them. The experiment must be no swarm.
 std::vector<std::string> NodeNamesOf(const Experiment& experiment);
 std::string NameOfNode(const std::vector<std::string>& names, std::uint32_t node);
-// Puts "gateway/0" in place of the word "n5". `replaced` receives those nodes.
-std::string WithNodeNames(std::string_view text, const std::vector<std::string>& names,
-                          std::vector<core::NodeId>* replaced = nullptr);
+// Puts "gateway/0" in place of the word "n5".
+std::string WithNodeNames(std::string_view text, const std::vector<std::string>& names);
+// The violation's Details::nodes. If its invariant gave only a string, the nodes that are words of that string.
+std::vector<core::NodeId> NodesOf(const sim::Violation& violation);
+
+// The facts of Multi-Paxos give a ballot as one number, "t7". With three nodes, its messages and fields say "b2.n1".
+class BallotNames {
+ public:
+  explicit BallotNames(const Experiment& experiment);
+  [[nodiscard]] bool are_used() const { return nodes_ > 0; }
+  // "ballot b2.n1". In any other protocol, "term 7".
+  [[nodiscard]] std::string Term(core::Epoch epoch) const;
+  // Puts "b2.n1" in place of the word "t7".
+  [[nodiscard]] std::string In(std::string_view text) const;
+
+ private:
+  std::uint32_t nodes_;
+};
 
 struct SpanLabel {
   std::uint64_t id = 0;
@@ -42,8 +57,8 @@ class SpanLabels {
   std::map<std::uint64_t, SpanLabel> recorded_;
 };
 
-// Names the nodes in the sentences of a report. With RunExtras::seeks_causes, it also repeats the run up to the
-// violation's span, to name that.
+// Names the nodes and ballots in the sentences of a report. With RunExtras::seeks_causes, it also repeats the run up to
+// the violation's span, to name that.
 void AddNames(const Experiment& experiment, const RunRequest& request, sim::Report& report);
 
 }  // namespace tools

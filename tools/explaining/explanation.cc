@@ -7,12 +7,12 @@
 
 #include "absl/functional/function_ref.h"
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
 #include "invariants/consistency/check.h"
 #include "invariants/traits.h"
 #include "protocols/core/text.h"
 #include "sim/node_crash.h"
 #include "sim/observers/causality.h"
+#include "tools/experiments/names.h"
 #include "tools/experiments/verdict.h"
 #include "tools/explaining/cause_words.h"
 #include "tools/explaining/fact_phrases.h"
@@ -41,16 +41,9 @@ bool ChangesSomething(const Step& step) {
   return step.entries.size() > 1 || !step.changes.empty() || std::ranges::any_of(step.entries, counts);
 }
 
-// Most invariants give only a sentence, in which a node's name is a word of its own.
-bool IsAbout(const sim::Violation& violation, core::NodeId node) {
-  const std::vector<std::string> words = absl::StrSplit(violation.explanation, absl::ByAnyChar(" ,:;()"));
-  return std::ranges::count(violation.details.nodes, node) > 0 || std::ranges::count(words, core::Text(node)) > 0;
-}
-
 constexpr std::size_t kFew = 30;  // events: a causal past this small is shown in full
 // Following the nodes' fields is expensive, and only the last steps of a long run are shown.
-constexpr std::uint64_t kMostEventsWithChanges = 5'000;
-constexpr std::uint64_t kMostEventsWithFacts = 100'000;  // the last of a story
+constexpr std::uint64_t kMostEventsWithChanges = story::kEventsWithSteps;
 
 class Explainer {
  public:
@@ -130,16 +123,17 @@ class Explainer {
           absl::StrCat("there is no event ", last, ": the run has ", Count(first->events, "event")));
     const std::uint64_t limit = std::min(how_.max_events, (how_.timeline ? first->events : last) + 1);
     sim::TimelineOptions timeline = FieldsFrom(UINT64_MAX);
-    if (how_.steps && question_.events.size() < 2 && !question_.is_about_spans()) {
+    const bool tells_effects = how_.effects && (first->violation || !question_.empty());
+    if ((how_.steps || tells_effects) && question_.events.size() < 2 && !question_.is_about_spans()) {
       timeline = FieldsFrom(how_.all ? 0 : last - std::min(last, kMostEventsWithChanges));
       timeline.differences = true;
       timeline.whole = how_.all;
     }
     const auto record = [&](invariants::Monitor* observer) { return Record(limit, timeline, observer); };
     const std::string invariant = first->violation && question_.empty() ? first->violation->monitor : "";
-    absl::StatusOr<sim::Report> report =
-        subjects.found ? story::NoteSpans(record, drawn_, *subjects.found, notes_)
-                       : story::NoteFacts(record, invariant, last - std::min(last, kMostEventsWithFacts), notes_);
+    absl::StatusOr<sim::Report> report = subjects.found
+                                             ? story::NoteSpans(record, drawn_, *subjects.found, last, notes_)
+                                             : story::NoteFacts(record, drawn_, invariant, last, notes_);
     // Only the first run has looked for likely causes, and for the name of a span.
     if (report.ok() && report->violation && first->violation && report->violation->monitor == first->violation->monitor)
       report->violation->explanation = first->violation->explanation;
@@ -194,7 +188,7 @@ class Explainer {
       if (entry.kind == EntryKind::kFact && event < last_) last[entry.node] = event;
     });
     for (const auto& [node, event] : last) {
-      if (IsAbout(violation(), node)) ends.push_back(event);
+      if (std::ranges::count(NodesOf(violation()), node) > 0) ends.push_back(event);
     }
     return sim::Causality(told_.report.causes).PastOf(ends);
   }
@@ -204,6 +198,7 @@ class Explainer {
     ForEachEntry(event, event + 1, [&](std::uint64_t /*event*/, const sim::Entry& entry) {
       step.entries.push_back(entry);
       step.lines.push_back(sim::WordsOf(entry));
+      if (entry.kind == EntryKind::kFact) step.lines.back() = BallotNames(drawn_).In(step.lines.back());
     });
     return step;
   }
@@ -229,12 +224,11 @@ class Explainer {
     told_.past = told_.past_events.size();
     if (how_.steps) TellPast();
     if (!told_.report.timeline) return;
-    for (std::uint32_t node = 0; explains_violation() && node < told_.report.timeline->nodes; ++node) {
-      if (IsAbout(violation(), core::NodeId{node})) told_.report.violation->details.nodes.push_back(core::NodeId{node});
-    }
-    told_.story = std::make_shared<story::Story>(
-        story::Narrate(drawn_.scenario.plan, told_.report, std::move(notes_),
-                       {last_, told_.past_events, is_asked_for, explains_violation()}, told_.history, told_.seen));
+    told_.story =
+        std::make_shared<story::Story>(story::Narrate(drawn_.scenario.plan, told_.report, std::move(notes_),
+                                                      {last_, told_.past_events, is_asked_for, explains_violation(),
+                                                       how_.effects, explains_violation() && violation().node},
+                                                      told_.history, told_.seen));
   }
 
   void TellPast() {

@@ -106,6 +106,7 @@ struct ExplainHow {
   bool steps = true;         // false: only the story is wanted, which takes less time and memory
   bool in_words = false;     // steps and timeline have the facts of collectors in words (fact_phrases.h)
   bool seeks_causes = true;  // as in sim::RunExtras
+  bool effects = true;       // the story tells the effects of its steps, for which the nodes' fields are followed
 };
 
 // A released name: sim::WordsOf for a line of a recording in the wording of commit 92c520c9.

@@ -119,10 +119,10 @@ bool WordAny(const sim::EntrySource& fact, Entry& entry) {
 const sim::Phrase& PhraseOf(facts::DiscardReason reason) {
   static constexpr std::array<sim::Phrase, facts::kDiscardReasonNames.size()> kDrops{{
       {"drops", "span", ": the queue is full"},
-      {"drops", "span", ": the time for retries has run out"},
+      {"drops", "span", ": the exporter gives up"},
       {"drops", "span", ": rejected in a partial success"},
       {"drops", "span", ": the process shuts down"},
-      {"drops", "span", ": the export is refused for good"},
+      {"drops", "span", ": the export has failed"},
       {"drops", "span", ": the process crashes"},
       {"drops", "span", ": the trace is sampled out"},
       {"drops", "span", ": the trace is evicted before a decision"},

@@ -156,7 +156,7 @@ class ProgramReader : LineReader {
     } else if (const auto* call = std::get_if<facts::CallEnded>(&fact)) {
       if (IsAwaited(call->request)) open_[LaneOf(call->request)]->result = core::Text(call->result);
     } else if (std::holds_alternative<facts::LibraryStarted>(fact)) {
-      if (lane < story().nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts"});
+      if (lane < story().nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts", .plural = "start"});
     } else if (!IsToldOtherwise(fact)) {
       Add(Kind::kOther, {lane}, "announces " + text);
     }
@@ -176,15 +176,19 @@ class ProgramReader : LineReader {
     if (act.role == sim::Role::kLeader) line.detail = Detail::kLeads;
   }
   void ReadAct(Lane lane, const acts::LosesPower& /*act*/) {
-    AddStartOrStop(lane, {.kind = Kind::kStop, .text = "loses power", .detail = Detail::kPowerFailure});
+    AddStartOrStop(
+        lane, {.kind = Kind::kStop, .text = "loses power", .detail = Detail::kPowerFailure, .plural = "lose power"});
   }
   void ReadAct(Lane lane, const acts::IsKilled& act) {
-    AddStartOrStop(lane, {.kind = Kind::kStop, .text = programs::WordsOf(act)});
+    AddStartOrStop(lane, {.kind = Kind::kStop, .text = programs::WordsOf(act), .plural = "are killed"});
   }
   void ReadAct(Lane lane, const acts::Exits& act) {
     const int status = programs::StatusOf(act.exit);
-    AddStartOrStop(lane,
-                   {.kind = Kind::kStop, .text = programs::WordsOf(act), .failed = status != 0, .exit_status = status});
+    AddStartOrStop(lane, {.kind = Kind::kStop,
+                          .text = programs::WordsOf(act),
+                          .failed = status != 0,
+                          .exit_status = status,
+                          .plural = (status < 0 ? "die " : "exit ") + programs::CauseOfExit(act.exit)});
   }
 
   // --- files ---

@@ -1,5 +1,6 @@
 // The rules that rank the lines of protocols and tiers. None of them knows a particular protocol or invariant.
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 #include <tuple>
@@ -18,29 +19,46 @@ constexpr Scores kNearFaults{98, 5};    // at the subject's nodes, while it exis
 constexpr Scores kSameTopic{90, 5};     // facts about the same term, entry, request or session as the proof
 constexpr Scores kLosses{95, 12};       // of records
 constexpr Scores kHeard{91, 12};        // the last facts that the invariant listens to
-constexpr Scores kTrigger{78, 78};      // the message or timer behind the last fact
+constexpr Scores kChain{93, 6};         // the step that shows the violation, the step that sent its message, and so on
+constexpr Scores kQuorum{91, 4};        // earlier messages of that type that changed the same fields
+constexpr Scores kPeerSteps{86, 6};     // without a proof: how others handle the messages of the blamed nodes
+constexpr Scores kFinalStates{92, 10};  // of nodes that are stuck
+constexpr Scores kCheckpoints{87, 8};   // the last before a restart or the end
+constexpr Scores kLastChanges{87, 5};   // the steps that last changed each field of a blamed node
+constexpr Scores kCauses{79, 4};        // the steps behind the other chosen facts
+constexpr Scores kOwnSteps{83, 3};      // without a proof: the last steps of the blamed nodes
+constexpr Scores kInside{80, 4};        // the span's way within a collector
 constexpr Scores kRelated{76, 6};       // facts about the same as those last facts
-constexpr Scores kLostPackets{74, 16};  // to or from a blamed node
-constexpr Scores kLeaders{72, 14};      // elected or deposed
+constexpr Scores kLostPackets{82, 16};  // to or from a blamed node
+constexpr Scores kLeaders{88, 8};       // elected or deposed
 constexpr Scores kReplicas{70, 4};      // the span's copies within the cluster
-constexpr Scores kMessages{66, 4};      // of the causal past, if the facts say little
+constexpr Scores kMessages{66, 4};      // the last of each type at each node
 constexpr Scores kService{60, 15};      // without a proof: the last requests
 constexpr Scores kOtherFaults{56, 10};
 constexpr int kEssential = 40;
+constexpr std::size_t kMostExtraLines = 8;
 
 class FactRanker : Ranking {
  public:
   FactRanker(Story& told, const std::vector<Lane>& blamed, const Ending& ending)
-      : Ranking(told), ending_(ending), blamed_(blamed.begin(), blamed.end()) {}
+      : Ranking(told), ending_(ending), blamed_(blamed.begin(), blamed.end()), suspects_(blamed_) {}
 
   void RankAll() {
     story().trace ? RankSpans() : RankFactsAndRequests();
+    if (ending_.is_violation || ending_.is_asked_for) RankSteps();
     for (const std::size_t at : Latest([](const Line& line) { return line.rank > 0; })) Involve(at);
     RankFaults();
     if (ending_.is_violation || (story().trace && !blamed_.empty())) RankLostPackets();
     Places roles = Latest([](const Line& line) { return line.kind == Kind::kRole; });
     if (story().trace) std::erase_if(roles, [&](std::size_t at) { return !IsNear(at); });
     Award(roles, story().trace ? Scores{kEssential, kLeaders.step} : kLeaders);
+    if (ending_.is_violation) RankCheckpoints();
+    for (Line& line : lines()) {
+      if (story().trace && line.is_step && line.detail != Detail::kStep && !IsSuspect(line)) line.effects.clear();
+    }
+    // Many faults must not crowd out the steps.
+    const std::size_t faults = Latest([](const Line& line) { return line.rank > 0 && IsFault(line); }).size();
+    if (ending_.tells_effects && faults > 2) story().most_explained += std::min(2 * (faults - 2), kMostExtraLines);
     CountAbove(kEssential);
   }
 
@@ -49,14 +67,15 @@ class FactRanker : Ranking {
 
   void RankSpans() {
     const auto is_of_span = [](const Line& line) { return line.kind == Kind::kSpan || line.kind == Kind::kMessage; };
-    Places way =
-        FromBothEnds(Latest([&](const Line& line) { return is_of_span(line) && line.detail == Detail::kNone; }));
-    Prefer(way, [](const Line& line) { return line.kind != Kind::kMessage; });
-    Prefer(way, [](const Line& line) { return line.failed; });
+    Places way = FromBothEnds(Latest([&](const Line& line) {
+      return (is_of_span(line) && line.detail == Detail::kNone) || line.detail == Detail::kExport;
+    }));
+    Prefer(way, [&](const Line& line) { return IsBlamed(line); });
+    Prefer(way, IsLoss);
     Prefer(way, [](const Line& line) { return line.is_heard; });
     Award(way, kSpans);
     for (const std::size_t at : way) {
-      if (lines()[at].failed) blamed_.insert(lines()[at].lanes.begin(), lines()[at].lanes.end());
+      if (IsLoss(lines()[at])) blamed_.insert(lines()[at].lanes.begin(), lines()[at].lanes.end());
     }
     // A span that is safe at the end has no story after its last hop.
     if (!ending_.is_violation && !way.empty() &&
@@ -67,6 +86,9 @@ class FactRanker : Ranking {
     std::ranges::reverse(copies);
     Prefer(copies, [&](const Line& line) { return IsBlamed(line); });
     Award(copies, kReplicas);
+    Places inside = Latest([](const Line& line) { return line.detail == Detail::kInside; });
+    Prefer(inside, [&](const Line& line) { return IsBlamed(line); });
+    Award(inside, kInside);
   }
 
   // The last, the first, the second last, and so on.
@@ -92,10 +114,8 @@ class FactRanker : Ranking {
     constexpr std::size_t kFollowed = 3;
     Award(About({heard.begin(), heard.begin() + static_cast<std::ptrdiff_t>(std::min(heard.size(), kFollowed))}),
           kRelated);
-    const bool has_requests = std::ranges::any_of(proof, [&](std::size_t at) { return IsOfClient(lines()[at]); });
     if (proof.empty() && ending_.is_violation)
       Award(Latest([](const Line& line) { return line.kind == Kind::kRequest; }), kService);
-    RankMessages(has_requests);
   }
 
   // The lines that share a topic with these, without a node's repeats of the same words.
@@ -132,22 +152,145 @@ class FactRanker : Ranking {
     return heard;
   }
 
-  // Messages are printed as their structs, so a story that has facts in words gets only the last one.
-  void RankMessages(bool has_requests) {
-    const auto is_worded = [](const Line& line) {
-      return line.kind == Kind::kFact && !line.topics.empty() && line.rank > 0;
-    };
-    if (!ending_.is_asked_for && !Latest(is_worded).empty()) {
-      if (has_requests) return;
-      // A message of a node to itself says nothing new.
-      const Places last = Latest([&](const Line& line) { return line.kind == Kind::kMessage && IsBlamed(line); });
-      if (!last.empty() && (lines()[last.front()].peer || lines()[last.front()].type.empty())) Award(last, kTrigger);
-      return;
+  // --- steps ---
+
+  void RankSteps() {
+    const Places proof = Latest([](const Line& line) { return line.proves && line.kind != Kind::kRequest; });
+    story().trace ? SuspectByLosses() : SuspectByProof(proof);
+    Places facts = Latest([&](const Line& line) {
+      return line.rank > 0 && !line.is_step && line.kind != Kind::kRequest && (!story().trace || IsSuspect(line));
+    });
+    SortBy(facts, [](const Line& line) { return -line.rank; });
+    const Places last = !proof.empty() ? lines()[proof.front()].causes : Steps([&](const Line& line) {
+      return line.event == ending_.event && !suspects_.empty() && IsSuspect(line);
+    });
+    Award(ChainTo(last), kChain);
+    if (!proof.empty() && !last.empty()) Award(QuorumOf(last.front()), kQuorum);
+    if (proof.empty() && ending_.is_violation) RankStuckNodes();
+    Award(LastChanges(last), kLastChanges);
+    Award(CausesOf(facts), story().trace ? kChain : kCauses);
+    if (!story().trace)
+      Award(LastOfEachType([&](const Line& line) { return proof.empty() || IsInPast(line); }), kMessages);
+  }
+
+  // A client that gets a wrong result is not to blame, but its server may be.
+  void SuspectByProof(const Places& proof) {
+    if (proof.empty()) return;
+    steps_end_ = proof.front();
+    if (const std::optional<Lane> server = lines()[proof.front()].peer) suspects_.insert(*server);
+  }
+  // Lost records explain the loss of a span, unless the story goes on after the restart.
+  void SuspectByLosses() {
+    const Places last = Steps([&](const Line& line) { return line.event == ending_.event; });
+    if (suspects_.empty()) suspects_ = blamed_;
+    if (suspects_.empty() && !last.empty())
+      suspects_.insert(lines()[last.front()].lanes.begin(), lines()[last.front()].lanes.end());
+    const Places own = Latest([&](const Line& line) { return line.rank > 0 && IsSuspect(line); });
+    if (!own.empty() && IsLoss(lines()[own.front()]) && !ending_.is_at_node) steps_end_ = own.front();
+    const Places steps = Steps([&](const Line& line) { return IsSuspect(line); });
+    const auto loses_records = [&](const Line& line) { return line.kind == Kind::kLoss && IsSuspect(line); };
+    if (!steps.empty() && lines()[steps.front()].kind == Kind::kStart && !Latest(loses_records).empty())
+      suspects_.clear();
+  }
+
+  [[nodiscard]] Places Steps(Test test) const {
+    return Latest([&](const Line& line) { return line.is_step && test(line); }, 0, steps_end_);
+  }
+  [[nodiscard]] Places CausesOf(const Places& places) const {
+    Places causes;
+    for (const std::size_t at : places) {
+      if (!lines()[at].causes.empty()) AddIfNew(lines()[at].causes.front(), causes);
     }
-    std::map<std::tuple<std::string_view, Lane>, std::int64_t> turns;
-    Places messages = Latest([](const Line& line) { return line.kind == Kind::kMessage; });
-    SortBy(messages, [&](const Line& line) { return turns[{line.type, line.lanes.front()}]++; });
-    Award(messages, kMessages);
+    return causes;
+  }
+
+  // A decision may rest on several votes or replies, and any of them may be wrong. Their senders' steps follow them.
+  [[nodiscard]] Places QuorumOf(std::size_t at) const {
+    constexpr std::size_t kMostReplies = 3;
+    const Line& last = lines()[at];
+    Places replies = Steps([&](const Line& line) {
+      return line.event < last.event && line.lanes == last.lanes && !line.type.empty() && line.type == last.type &&
+             std::ranges::find_first_of(line.fields, last.fields) != line.fields.end();
+    });
+    replies.resize(std::min(replies.size(), kMostReplies));
+    for (const std::size_t cause : CausesOf(replies)) AddIfNew(cause, replies);
+    return replies;
+  }
+
+  // A sync may release the outputs of several steps. The chain has a few of those, and goes on from the likeliest.
+  [[nodiscard]] Places ChainTo(Places steps) const {
+    constexpr std::size_t kMostCandidates = 3, kLongest = 6;
+    steps.resize(std::min(steps.size(), kMostCandidates));
+    if (steps.empty() || story().trace) return steps;
+    for (std::size_t at = steps.front(); steps.size() < kLongest && !lines()[at].causes.empty();)
+      steps.push_back(at = lines()[at].causes.front());
+    return steps;
+  }
+
+  // A step often reads the fields that it changes, so those of the last steps come first.
+  [[nodiscard]] Places LastChanges(const Places& last) const {
+    std::set<std::uint32_t> read;
+    for (const std::size_t at : last) read.insert(lines()[at].fields.begin(), lines()[at].fields.end());
+    std::map<std::pair<Lane, std::uint32_t>, Places> changes;
+    const auto counts = [&](const Line& line) { return IsSuspect(line); };
+    for (const std::size_t at : Latest(counts, 0, last.empty() ? steps_end_ : last.front())) {
+      for (const std::uint32_t field : lines()[at].fields) changes[{lines()[at].lanes.front(), field}].push_back(at);
+    }
+    std::set<std::pair<bool, std::size_t>, std::greater<>> order;
+    for (const auto& [key, steps] : changes) order.emplace(read.contains(key.second), steps.front());
+    Places places;
+    for (const auto& [is_read, at] : order) AddIfNew(at, places);
+    return places;
+  }
+
+  void RankStuckNodes() {
+    Places states = Latest([](const Line& line) { return line.detail == Detail::kFinalState; });
+    if (std::ranges::none_of(states, [&](std::size_t at) { return IsSuspect(lines()[at]); })) states.clear();
+    const Places leaders = Latest([](const Line& line) { return line.detail == Detail::kLeads; });
+    Prefer(states, [&](const Line& line) { return !leaders.empty() && line.lanes == lines()[leaders.front()].lanes; });
+    Prefer(states, [&](const Line& line) { return IsSuspect(line); });
+    if (!states.empty())
+      Award(LastOfEachType([&](const Line& line) { return line.peer && suspects_.contains(*line.peer); }), kPeerSteps);
+    Award(states, kFinalStates);
+    Award(LastOfEachType([&](const Line& line) { return IsSuspect(line); }), kOwnSteps);
+  }
+
+  // Steps are alike if a node handles the same type of message, or the same timer, with the same kinds of effects.
+  // Each kind of step gets a line before any gets a second.
+  [[nodiscard]] Places LastOfEachType(Test test) const {
+    constexpr std::size_t kMostAlike = 3;
+    std::map<std::tuple<std::string_view, Lane, std::vector<std::uint32_t>, std::vector<Topic>>, std::size_t> turns;
+    std::array<Places, kMostAlike> rounds;
+    for (const std::size_t at : Steps(test)) {
+      const Line& line = lines()[at];
+      const std::string_view type = line.type.empty() && !line.peer ? std::string_view(line.text) : line.type;
+      const std::size_t turn = turns[{type, line.lanes.front(), line.fields, line.topics}]++;
+      if (turn < kMostAlike) rounds.at(turn).push_back(at);
+    }
+    Places steps;
+    for (const Places& round : rounds) steps.insert(steps.end(), round.begin(), round.end());
+    return steps;
+  }
+
+  // A node restarts from its last checkpoint, so a field that the checkpoint lacks is lost there.
+  void RankCheckpoints() {
+    std::set<std::pair<Lane, std::string_view>> known;
+    Places last;
+    for (const std::size_t at : Latest([&](const Line& line) { return IsSuspect(line); })) {
+      const Line& line = lines()[at];
+      if (line.kind == Kind::kStop) std::erase_if(known, [&](const auto& key) { return IsAt(line, key.first); });
+      if (line.detail == Detail::kCheckpoint && known.emplace(line.lanes.front(), line.type).second) last.push_back(at);
+    }
+    Award(last, kCheckpoints);
+  }
+
+  static void AddIfNew(std::size_t at, Places& places) {
+    if (std::ranges::count(places, at) == 0) places.push_back(at);
+  }
+  [[nodiscard]] bool IsInPast(const Line& line) const { return std::ranges::binary_search(ending_.past, line.event); }
+  [[nodiscard]] bool IsSuspect(const Line& line) const {
+    if (suspects_.empty()) return !story().trace;
+    return std::ranges::any_of(line.lanes, [&](Lane lane) { return suspects_.contains(lane); });
   }
 
   // --- faults ---
@@ -191,12 +334,14 @@ class FactRanker : Ranking {
   void RankLostPackets() {
     Places lost = Latest([&](const Line& line) {
       const bool is_between_others = !blamed_.empty() && !IsBlamed(line) && !blamed_.contains(line.peer.value_or(0));
-      return line.kind == Kind::kData && !is_between_others && (line.detail != Detail::kCut || story().trace);
+      return line.kind == Kind::kData && line.rank == 0 && !is_between_others &&
+             (line.detail != Detail::kCut || story().trace);
     });
     if (story().trace && blamed_.empty()) return;
     std::erase_if(lost, [&](std::size_t at) { return at > until_; });
     Prefer(lost, [&](const Line& line) { return blamed_.contains(*line.peer); });
     Award(lost, kLostPackets);
+    if (!story().trace) Award(CausesOf(lost), kLostPackets);
   }
 
   static bool IsOfClient(const Line& line) { return line.kind == Kind::kRequest || line.kind == Kind::kResult; }
@@ -206,6 +351,8 @@ class FactRanker : Ranking {
 
   const Ending& ending_;
   std::set<Lane> blamed_, involved_;
+  std::set<Lane> suspects_;                          // whose steps are told
+  std::size_t steps_end_ = SIZE_MAX;                 // later steps cannot have caused the violation
   std::size_t begin_ = SIZE_MAX, until_ = SIZE_MAX;  // the subject's first and last lines
 };
 

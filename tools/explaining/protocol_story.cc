@@ -10,17 +10,19 @@
 
 #include "absl/strings/str_cat.h"
 #include "invariants/invariant.h"
+#include "protocols/core/facts/tier_facts.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/delivery_marks.h"
 #include "tools/explaining/line_reader.h"
+#include "tools/explaining/step_lines.h"
 #include "tools/support/number_text.h"
 
 namespace tools::story {
 namespace {
 
-constexpr std::size_t kLinesOfProtocols = 21;
-constexpr std::size_t kMostMessages = 300;           // the last of the causal past
-constexpr std::uint64_t kEventsWithDetails = 2'000;  // the last, for lost packets and facts without words
+constexpr std::size_t kLinesOfProtocols = 22;
+
+std::uint64_t FirstStepOf(const Ending& ending) { return ending.event - std::min(ending.event, kEventsWithSteps); }
 
 class ProtocolReader : LineReader {
  public:
@@ -31,10 +33,6 @@ class ProtocolReader : LineReader {
     story().subject = std::move(notes.subject);
     story().trace = std::move(notes.trace);
     story().most_explained = kLinesOfProtocols;
-    const std::uint64_t last = ending.event;
-    const auto first = std::ranges::find(notes_, Kind::kSpan, &Line::kind);
-    first_detail_ = first != notes_.end() ? first->event : last - std::min(last, kEventsWithDetails);
-    if (ending.past.size() > kMostMessages) first_message_ = ending.past[ending.past.size() - kMostMessages];
     if (const auto* invariant = report.violation ? invariants::Find(report.violation->monitor) : nullptr) {
       const std::unique_ptr<invariants::Monitor> monitor = invariant->make();
       for (const invariants::FactTag tag : monitor->Facts()) heard_.insert(monitor->NameOf(tag));
@@ -49,7 +47,7 @@ class ProtocolReader : LineReader {
       restarted_.clear();
       for (const sim::Entry& entry : timeline().events[number].entries) ReadEntry(entry);
       AddLostRecords();
-      for (; note_ < notes_.size() && notes_[note_].event <= number; ++note_) ReadNote(std::move(notes_[note_]));
+      ReadNotes();
       ReadRoles();
       for (auto [lost, end] = lost_.equal_range(number); lost != end; ++lost) Add(std::move(lost->second));
     }
@@ -65,21 +63,29 @@ class ProtocolReader : LineReader {
     switch (entry.kind) {
       case Of::kRunStarts:
         for (Lane lane = 0; lane < story().nodes; ++lane)
-          AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts"});
+          AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts", .plural = "start"});
         return;
       case Of::kRestarts:
         restarted_.insert(node);
-        return AddStartOrStop(node, {.kind = Kind::kStart, .text = "restarts"});
+        return AddStartOrStop(node, {.kind = Kind::kStart, .text = "restarts", .is_step = true, .plural = "restart"});
       case Of::kCrashes:
       case Of::kIsDown:
-        AddStartOrStop(node, {.kind = Kind::kStop, .text = "crashes"});
+        AddStartOrStop(node, {.kind = Kind::kStop, .text = "crashes", .plural = "crash"});
         return CountRecords(entry);
       case Of::kFileKeeps:
         return CountRecords(entry);
       case Of::kStops:
-        return AddStartOrStop(node, {.kind = Kind::kStop, .text = "stops"});
+        // The node's last facts come before its stop.
+        if (&entry == &timeline().events[event()].entries.back()) ReadNotes(timeline().events[event()].time);
+        return AddStartOrStop(node, {.kind = Kind::kStop, .text = "stops", .is_step = true, .plural = "stop"});
+      case Of::kGetsShutdownSignal:
+        Add(Kind::kOther, {node}, "gets a shutdown signal").is_step = true;
+        return;
+      case Of::kSynced:
+        return ReadSync(node);
       case Of::kHalts:
-        return AddStartOrStop(node, {.kind = Kind::kStop, .text = "halts for good", .failed = true});
+        return AddStartOrStop(
+            node, {.kind = Kind::kStop, .text = "halts for good", .failed = true, .plural = "halt for good"});
       case Of::kGetsEmptyDisk:
       case Of::kCannotRead:
       case Of::kSyncFails:
@@ -93,9 +99,11 @@ class ProtocolReader : LineReader {
       case Of::kTimesOut:
         return ReadClient(entry);
       case Of::kMessage:
+      case Of::kRequest:
       case Of::kTimer:
+        return ReadStep(entry);
       case Of::kFact:
-        return ReadDetail(entry);
+        return ReadFact(entry);
       default:
         return;
     }
@@ -103,6 +111,12 @@ class ProtocolReader : LineReader {
 
   // --- disks ---
 
+  void ReadSync(Lane node) {
+    const sim::SyncDetail* const sync = SyncIn(timeline().events[event()]);
+    if (sync == nullptr || sync->replaced == 0) return;
+    Add(Kind::kSynced, {node}, "has a durable checkpoint in place of " + Count(sync->replaced, "earlier record"))
+        .detail = Detail::kCheckpoint;
+  }
   void CountRecords(const sim::Entry& entry) {
     if (entry.count == entry.total) return;
     losers_.insert(core::Number(entry.node));
@@ -111,8 +125,9 @@ class ProtocolReader : LineReader {
   }
   void AddLostRecords() {
     if (losers_.empty()) return;
-    const std::string text = absl::StrCat("loses ", Grouped(lost_records_), " of ", Count(records_, "written record"));
-    Line& line = Add(Kind::kLoss, {losers_.begin(), losers_.end()}, text);
+    const std::string text = absl::StrCat(Grouped(lost_records_), " of ", Count(records_, "written record"));
+    Line& line = Add(Kind::kLoss, {losers_.begin(), losers_.end()}, "loses " + text);
+    line.plural = "lose " + text;
     if (!plan_.disk.sync) line.remark = "with cluster.disk.no_sync, no answer had waited for the disk";
     if (plan_.disk.write_back.count() > 0)
       line.remark = "with cluster.disk.write_back, no answer had waited for the disk";
@@ -159,23 +174,29 @@ class ProtocolReader : LineReader {
 
   // --- the observer's lines ---
 
+  // The notes about the end of the run may be later than its last event.
+  void ReadNotes(core::Duration until = core::Duration::max()) {
+    for (; note_ < notes_.size() && notes_[note_].event <= event() && notes_[note_].time <= until; ++note_)
+      ReadNote(std::move(notes_[note_]));
+  }
   void ReadNote(Line note) {
     if (note.kind == Kind::kRequest || note.kind == Kind::kResult) return Describe(std::move(note));
     const Lane node = note.lanes.front();
     if (note.detail == Detail::kLeads) leaders_.insert(node);
     if (note.type == core::TypeName<facts::EpochEntered>() && !restarted_.contains(node)) StepDown(node);
     if (note.text.empty()) return;
-    const sim::Entry& cause = timeline().events[event()].entries.front();
-    if (note.kind == Kind::kMessage && cause.kind == Of::kMessage) {
-      if (cause.peer == cause.node) return;
-      note.peer = core::Number(cause.peer);
-      note.text += " from " + story().NameOf(*note.peer);
-      if (std::max(node, *note.peer) < plan_.nodes) note.detail = Detail::kReplica;
-    }
     if (!story().trace) note.text = Named(note.text);
     if (note.kind == Kind::kFact && restarted_.contains(node)) {
-      note.detail = Detail::kRecovered;
+      if (note.detail != Detail::kCheckpoint) note.detail = Detail::kRecovered;
       note.remark = "from its disk";
+    }
+    // A span's words for a message take the place of its struct.
+    if (note.kind == Kind::kMessage && story().lines.size() == first_of_event() + 1 &&
+        story().lines.back().detail == Detail::kStep) {
+      note.is_step = true;
+      note.type = story().lines.back().type;
+      AddRemark(note, story().lines.back().remark);
+      story().lines.pop_back();
     }
     const core::Duration time = note.time;  // at the end of the run, it is later than the last event
     Add(std::move(note)).time = time;
@@ -195,26 +216,31 @@ class ProtocolReader : LineReader {
 
   // --- messages, timers, and facts without words ---
 
-  void ReadDetail(const sim::Entry& entry) {
-    if (story().trace || event() < first_detail_) return;
+  void ReadFact(const sim::Entry& entry) {
+    const bool is_heard = ending_.is_asked_for ? event() == ending_.event : heard_.contains(entry.type);
+    if (story().trace || event() < first_step_ || !is_heard || event() == 0 || IsNoted(entry.type)) return;
+    // The facts of tiers are bookkeeping. The effects of their steps say what has happened.
+    if (std::ranges::count(core::kTypeNames<facts::OfTiers>, entry.type) > 0) return;
+    const std::size_t subject = core::Text(entry.node).size() + 1;
+    Line& line = Add(Kind::kFact, {core::Number(entry.node)}, Named(sim::WordsOf(entry).substr(subject)));
+    line.type = entry.type;
+    line.is_heard = true;
+  }
+
+  void ReadStep(const sim::Entry& entry) {
+    if (event() < first_step_ || (!ending_.is_violation && !std::ranges::binary_search(ending_.past, event()))) return;
     const Lane node = core::Number(entry.node);
-    if (entry.kind == Of::kFact) {
-      const bool is_heard = ending_.is_asked_for ? event() == ending_.event : heard_.contains(entry.type);
-      if (!is_heard || event() == 0 || IsNoted(entry.type)) return;
-      const std::size_t subject = core::Text(entry.node).size() + 1;
-      Line& line = Add(Kind::kFact, {node}, Named(sim::WordsOf(entry).substr(subject)));
-      line.type = entry.type;
-      line.is_heard = true;
-    } else if (entry.kind == Of::kTimer && event() == ending_.event && !ending_.past.empty()) {
-      Add(Kind::kMessage, {node}, "handles its timer " + Named(entry.content));
-    } else if (entry.kind == Of::kMessage && event() >= first_message_ &&
-               std::ranges::binary_search(ending_.past, event())) {
-      const Lane sender = core::Number(entry.peer);
-      Line& line = Add(Kind::kMessage, {node}, "hears from " + story().NameOf(sender) + ": " + Named(entry.content));
-      if (sender != node) line.peer = sender;
-      line.type = entry.type;
+    Line line{.kind = Kind::kMessage, .lanes = {node}, .detail = Detail::kStep, .type = entry.type, .is_step = true};
+    if (entry.kind == Of::kTimer) {
+      line.text = "handles its timer " + Named(entry.content);
+    } else {
+      const Lane sender =
+          entry.kind == Of::kRequest ? story().nodes + core::Number(entry.request.client) : core::Number(entry.peer);
+      line.text = "hears from " + story().NameOf(sender) + ": " + Named(entry.content);
       line.remark = MarksOfEvent();
+      if (sender != node) line.peer = sender;
     }
+    Add(std::move(line));
   }
 
   std::string MarksOfEvent() {
@@ -228,11 +254,15 @@ class ProtocolReader : LineReader {
 
   // One line for each link and fate, at its first packet. The line of a stop says enough about a dead receiver.
   void GroupLostPackets() {
+    const auto of_span = std::ranges::find(notes_, Kind::kSpan, &Line::kind);
+    const std::uint64_t from = of_span != notes_.end() ? of_span->event : first_step_;
     std::map<std::tuple<Lane, Lane, Fate>, std::vector<const sim::Timeline::Packet*>> groups;
     for (const sim::Timeline::Packet& packet : timeline().packets) {
       const bool is_lost =
           packet.fate != Fate::kDelivered && packet.fate != Fate::kInFlight && packet.fate != Fate::kDead;
-      if (is_lost && packet.sent >= first_detail_ && packet.sent <= ending_.event)
+      // The exports and answers of a story's spans have lines of their own.
+      if (story().trace && packet.from >= plan_.nodes) continue;
+      if (is_lost && packet.sent >= from && packet.sent <= ending_.event)
         groups[{packet.from, packet.to, packet.fate}].push_back(&packet);
     }
     for (const auto& [link, packets] : groups) {
@@ -252,10 +282,10 @@ class ProtocolReader : LineReader {
   const sim::Plan& plan_;
   const Ending& ending_;
   std::vector<Line> notes_;
-  std::size_t note_ = 0, state_ = 0;                    // the first that are unread
-  std::uint64_t first_detail_ = 0, first_message_ = 0;  // events
-  std::set<std::string_view> heard_;                    // by the violated invariant
-  std::multimap<std::uint64_t, Line> lost_;             // by event
+  std::size_t note_ = 0, state_ = 0;  // the first that are unread
+  std::uint64_t first_step_ = FirstStepOf(ending_);
+  std::set<std::string_view> heard_;         // by the violated invariant
+  std::multimap<std::uint64_t, Line> lost_;  // by event
   std::optional<std::map<std::uint64_t, DeliveryMarks>> marks_;
   std::map<Lane, std::pair<std::size_t, std::uint64_t>> open_;  // each client's request: its line and its number
   std::map<Lane, bool> reads_;                                  // whether it is a read
@@ -269,15 +299,26 @@ class ProtocolReader : LineReader {
 
 Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, const Ending& ending,
               const consistency::History& history, const std::optional<consistency::Counterexample>& seen) {
+  const sim::Timeline& timeline = *report.timeline;
+  const auto is_of_step = [](const Line& note) { return note.detail == Detail::kStep; };
+  std::vector<Line> collector_steps;
+  std::ranges::copy_if(notes.lines, std::back_inserter(collector_steps), is_of_step);
+  std::erase_if(notes.lines, is_of_step);
   Story story = ProtocolReader(plan, report, std::move(notes), ending).Read();
-  Conclude(story, ending.event, report, history, seen);
   std::vector<Lane> blamed;
   if (ending.is_asked_for) {
-    blamed = report.timeline->events[ending.event].places;
+    blamed = timeline.events[ending.event].places;
   } else if (ending.is_violation) {
     if (report.violation->node) blamed.push_back(core::Number(*report.violation->node));
-    for (const core::NodeId node : report.violation->details.nodes) blamed.push_back(core::Number(node));
+    for (const core::NodeId node : NodesOf(*report.violation)) blamed.push_back(core::Number(node));
   }
+  const StepIndex steps(timeline, FirstStepOf(ending),
+                        std::min<std::uint64_t>(ending.event, timeline.events.size() - 1));
+  LinkSteps(steps, story);
+  if (ending.tells_effects) AddEffects(timeline, steps, collector_steps, blamed, story);
+  if (ending.tells_effects && ending.is_violation)
+    AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
+  Conclude(story, ending.event, report, history, seen);
   RankFacts(story, blamed, ending);
   return story;
 }

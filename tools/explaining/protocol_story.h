@@ -26,10 +26,15 @@ using ObservedRun = absl::FunctionRef<absl::StatusOr<sim::Report>(invariants::Mo
 // For an observer: the number of the event that announces the current fact.
 inline std::uint64_t CurrentEvent() { return core::ThisThreadsCheckContext().event + 1; }
 
+// A story has the messages and timers of this many last events.
+inline constexpr std::uint64_t kEventsWithSteps = 5'000;
+
 struct SpanSubject {
   facts::TraceId trace;
   std::uint64_t span = 0;  // the id; 0: the whole trace is the subject
   bool is_alone = false;   // only that span is followed; otherwise it is marked among the others
+
+  [[nodiscard]] bool Follows(std::uint64_t id) const { return !is_alone || id == span; }
 };
 
 struct Subjects {
@@ -41,11 +46,13 @@ struct Subjects {
 // NotFound: the run has no such span or trace.
 absl::StatusOr<sim::Report> FindSubject(ObservedRun run, const Question& question, Subjects& subjects);
 
-// These two give `notes` their lines, by event. The first also names the subject, and draws its trace.
+// These two give `notes` their lines, for a story that ends at the event `last`. The first also names the subject, and
+// draws its trace.
 absl::StatusOr<sim::Report> NoteSpans(ObservedRun run, const Experiment& experiment, const SpanSubject& subject,
-                                      Story& notes);
-// `invariant` is the violated one, or empty. Facts before the event `from` give no line.
-absl::StatusOr<sim::Report> NoteFacts(ObservedRun run, std::string_view invariant, std::uint64_t from, Story& notes);
+                                      std::uint64_t last, Story& notes);
+// `invariant` is the violated one, or empty.
+absl::StatusOr<sim::Report> NoteFacts(ObservedRun run, const Experiment& experiment, std::string_view invariant,
+                                      std::uint64_t last, Story& notes);
 // Whether NoteFacts has words for this type of fact.
 bool IsNoted(std::string_view type);
 
@@ -54,6 +61,8 @@ struct Ending {
   std::span<const std::uint64_t> past{};  // the causal past of that event, if it is a violation or was asked for
   bool is_asked_for = false;
   bool is_violation = false;
+  bool tells_effects = false;
+  bool is_at_node = false;  // a step of a node has violated the invariant, not a check of the whole cluster
 };
 
 // `report` must have a timeline.

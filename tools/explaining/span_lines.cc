@@ -1,5 +1,9 @@
 // Follows the spans of one trace from node to node, until they are stored or dropped, or the run ends.
+//
+// Sends and answers come from the packets (export_follower.h), and writes from the journal. Only a node's facts can say
+// that it drops or forgets a span, and why.
 #include <algorithm>
+#include <bit>
 #include <map>
 #include <set>
 #include <string>
@@ -8,14 +12,19 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
+#include "protocols/collector/tiers/messages.h"
+#include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/tracing/span.h"
 #include "tools/binding/observer.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/collector_steps.h"
+#include "tools/explaining/export_follower.h"
 #include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/protocol_story.h"
+#include "tools/explaining/span_custody.h"
 #include "tools/support/number_text.h"
 
 namespace tools::story {
@@ -29,20 +38,25 @@ class SpanFollower {
                    facts::SpanStored, facts::SpanRefused, facts::StoreEmptied, facts::StoreShared, facts::ExporterLevel,
                    facts::Crashed, facts::CollectorStarted, facts::SpanAccepted, facts::SpanForwarded, facts::SpanFiled,
                    facts::ReportMerged, facts::SpanDiscarded, facts::AttemptEnded, facts::TraceRouted,
-                   facts::TraceFetched, facts::TraceDecided, facts::TraceFinalized>;
+                   facts::TraceFetched, facts::TraceDecided, facts::TraceFinalized, facts::ProcessorChanged,
+                   facts::SnapshotTaken, facts::SnapshotRestored, witness::Step>;
 
-  SpanFollower(const Experiment& experiment, const SpanSubject& subject)
+  SpanFollower(const Experiment& experiment, const SpanSubject& subject, std::uint64_t last)
       : subject_(subject),
+        last_(last),
+        ballots_(experiment),
+        topology_(experiment.traffic->tiers.topology.get()),
         labels_(experiment, subject.trace),
         names_(NodeNamesOf(experiment)),
         members_(experiment.scenario.plan.nodes) {}
 
   template <class F>
   void On(core::NodeId node, const F& f, core::TrueTime now) {
-    if (CurrentEvent() != event_) TellUnrestored();
+    if (CurrentEvent() != event_) EndEvent();
     node_ = core::Number(node);
     event_ = CurrentEvent();
     now_ = now.time_since_epoch();
+    if (const int change = CopiesAddedBy(f); change != 0) processes_[node_].announced += change;
     constexpr bool kBeginsSpan = std::is_same_v<F, facts::SpanEmitted> || std::is_same_v<F, facts::ChildStarted>;
     if constexpr (!kBeginsSpan && requires { f.content; }) {
       if (const auto span = spans_.find(f.content); span != spans_.end()) Note(f, span->second);
@@ -54,9 +68,10 @@ class SpanFollower {
   }
 
   void Finish(const sim::Report& report, Story& notes) {
-    TellUnrestored();
+    EndEvent();
     event_ = report.events;
     now_ = report.simulated;
+    first_of_end_ = acts_.size();
     for (auto& [content, span] : spans_) TellWhereItIs(span);
     Waterfall& waterfall = notes.trace.emplace(Waterfall{core::Text(subject_.trace), {}});
     for (const auto& [content, span] : spans_) SetFate(span, rows_[span.id]);
@@ -66,38 +81,83 @@ class SpanFollower {
     for (const Waterfall::Span& row : waterfall.spans) {
       if (row.is_subject && subject_.is_alone)
         notes.subject = absl::StrCat("span ", SpanLabel{row.id, row.service, row.name}.Text(), " of ", notes.subject);
-      if (row.early.count() > 0 && starts_.contains(row.id)) TellEarly(row, drafts_[starts_[row.id]].line);
+      if (row.early.count() > 0 && starts_.contains(row.id)) TellEarly(row, acts_[starts_[row.id]].line);
       if (row.is_subject) Stress(row);
     }
-    for (Draft& draft : drafts_) notes.lines.push_back(Finished(std::move(draft)));
+    if (!report.timeline) return;
+    notes.lines = LinesOfActs(WithPackets(report), *report.timeline, subject_.is_alone);
+    std::ranges::move(steps_, std::back_inserter(notes.lines));
   }
 
  private:
   using Reason = facts::DiscardReason;
-  static constexpr std::size_t kMostDrafts = 20'000;
+  static constexpr std::size_t kMostActs = 100'000;
 
   struct Span {
     std::uint64_t id = 0;
-    std::set<Lane> holders{};     // applications and collectors that owe it to the next hop
-    std::set<Lane> stores{};      // that have it now
-    std::set<Lane> receivers{};   // since their last crash
-    std::set<Lane> unrestored{};  // collectors that are starting, and have not found it on their disk yet
+    std::map<Lane, SpanCustody> at{};  // applications and collectors
+    std::set<Lane> stores{};           // that have it now
+    std::set<Lane> receivers{};        // since their last crash
+    std::set<Lane> unrestored{};       // collectors that are starting, and have not found it on their disk yet
     bool was_stored = false, is_sampled_out = false;
     std::string loss{};  // of the last copy that was lost
   };
   struct Process {
-    std::uint32_t crashes = 0;
-    bool is_collector = false, decides = false, has_decided = false;
-    std::uint64_t started = 0;  // event
+    bool is_collector = false, decides = false, has_decided = false, is_down = false;
+    bool shares_file = false;  // one of its exporters has ExporterConfig::members_share_file
+    facts::Destinations destinations = 0;
+    std::uint64_t started = 0;   // event
+    std::int64_t announced = 0;  // the copies of all spans that it holds, by its facts
     std::string_view waits_for{};
   };
-  // A line whose object is open: "drops" … ": the queue is full".
-  struct Draft {
-    Line line;
-    std::string rest;
-    std::uint64_t first_span = 0, spans = 0, repeats = 0;
-    core::Duration until{};
-  };
+
+  template <class F>
+  static int CopiesAddedBy(const F& f) {
+    if constexpr (std::is_same_v<F, facts::SpanAccepted>) return std::popcount(f.destinations);
+    if constexpr (core::AlternativeOf<F, std::variant<facts::SpanForwarded, facts::SpanFiled, facts::SpanDiscarded>>)
+      return -std::popcount(f.destinations);
+    if (std::is_same_v<F, facts::SpanConfirmed> || std::is_same_v<F, facts::SpanDropped>) return -1;
+    return std::is_same_v<F, facts::SpanEmitted> ? 1 : 0;
+  }
+
+  // --- steps ---
+
+  void Note(const witness::Step& step) {
+    exports_.On(node_, step);
+    if (event_ + kEventsWithSteps >= last_) NoteCollectorStep(step, core::TrueTime{now_}, steps_);
+    for (const witness::Step::Claim& claim : step.claims) {
+      if (const auto* level = std::get_if<const facts::CollectorLevel*>(&claim)) levels_[node_] = (*level)->owed;
+      if (const auto* level = std::get_if<const facts::ExporterLevel*>(&claim)) levels_[node_] = (*level)->held;
+    }
+    for (const collector::tiers::TierRecord* record : step.records) {
+      if (record != nullptr && record->content.get() != nullptr)
+        core::Visit([this](const auto& entry) { NoteRecord(entry); }, record->content.get()->value);
+    }
+  }
+  template <class Record>
+  void NoteRecord(const Record& record) {
+    if constexpr (requires { record.batch; }) {
+      for (const tracing::SpanSummary& summary : record.batch.spans()) {
+        const auto span = spans_.find(summary.content);
+        if (span == spans_.end()) continue;
+        SpanCustody& custody = span->second.at[node_];
+        custody.was_written = true;
+        custody.was_deleted = false;
+        if constexpr (requires { record.request; }) {
+          custody.requests.insert(record.request);
+          Tell(span->second, "writes", " to a persistent queue").line.detail = Detail::kInside;
+        }
+      }
+    }
+  }
+  void NoteRecord(const collector::tiers::Dequeued& record) {
+    for (auto& [content, span] : spans_) {
+      SpanCustody& custody = span.at[node_];
+      if (custody.requests.erase(record.request) == 0) continue;
+      custody.was_deleted = custody.requests.empty();
+      Tell(span, "deletes", " from a persistent queue").line.detail = Detail::kInside;
+    }
+  }
 
   // --- applications ---
 
@@ -105,9 +165,9 @@ class SpanFollower {
     Waterfall::Span& row = RowOf(f.span, f.parent);
     row.start = f.start.time_since_epoch();
     began_[f.span] = now_;
-    if (subject_.is_alone || drafts_.size() >= kMostDrafts) return;
+    if (subject_.is_alone || acts_.size() >= kMostActs) return;
     const core::Duration offset = row.start - now_;
-    starts_[f.span] = drafts_.size();
+    starts_[f.span] = acts_.size();
     Line& line = TellOfTrace(absl::StrCat("starts span ", SpanLabel{f.span, row.service, row.name}.Text(),
                                           f.parent == 0 ? " as the root" : " as a child of " + HexOf(f.parent)));
     line.detail = Detail::kBegins;
@@ -119,17 +179,14 @@ class SpanFollower {
     const auto began = began_.find(f.span);
     if (began != began_.end()) row.length = now_ - began->second;
     Span& span = spans_.try_emplace(f.content, Span{f.span}).first->second;
-    span.holders.insert(node_);
+    span.at[node_].Add(facts::kBackend, 1);
     if (subject_.is_alone || began != began_.end()) return void(Tell(span, "emits"));
-    if (drafts_.size() >= kMostDrafts) return;
-    starts_.try_emplace(f.span, drafts_.size());
+    if (acts_.size() >= kMostActs) return;
+    starts_.try_emplace(f.span, acts_.size());
     TellOfTrace("emits span " + SpanLabel{f.span, row.service, row.name}.Text());
   }
-  void Note(const facts::SpanConfirmed& /*f*/, Span& span) {
-    span.holders.erase(node_);
-    Tell(span, "gets the acknowledgement and forgets");
-  }
-  void Note(const facts::SpanDropped& f, Span& span) { Drop(span, static_cast<Reason>(f.reason)); }
+  void Note(const facts::SpanConfirmed& /*f*/, Span& span) { Forget(span, facts::kBackend, ""); }
+  void Note(const facts::SpanDropped& f, Span& span) { Drop(span, facts::kBackend, static_cast<Reason>(f.reason)); }
   void Note(const facts::ExporterLevel& f) {
     processes_[node_].waits_for = !f.waits   ? "it waits for the next batch"
                                   : f.pauses ? "it backs off before it retries an export"
@@ -139,7 +196,7 @@ class SpanFollower {
   // --- the cluster ---
 
   void Note(const facts::LeaderElected& f) {
-    Line& line = TellOfTrace(absl::StrCat("becomes the leader of term ", f.epoch.value));
+    Line& line = TellOfTrace("becomes the leader of " + ballots_.Term(f.epoch));
     line.kind = Kind::kRole;
     line.detail = Detail::kLeads;
     leaders_.insert(node_);
@@ -151,9 +208,20 @@ class SpanFollower {
     line.kind = Kind::kFact;
     line.type = core::TypeName<facts::EpochEntered>();
   }
+  void Note(const facts::SnapshotTaken& f) { TellSnapshot(core::Texts("takes a snapshot at entry ", f.index.value)); }
+  void Note(const facts::SnapshotRestored& f) {
+    TellSnapshot(core::Texts("restores a snapshot of entry ", f.index.value));
+  }
+  void TellSnapshot(std::string text) {
+    if (spans_.empty()) return;
+    Line& line = TellOfTrace(std::move(text));
+    line.kind = Kind::kFact;
+    line.detail = Detail::kCheckpoint;
+    line.type = core::TypeName<facts::SnapshotTaken>();
+  }
   void Note(const facts::SpanCarried& /*f*/, Span& span) {
     span.receivers.insert(node_);
-    if (Line* line = Tell(span, "receives")) line->kind = Kind::kMessage;
+    Tell(span, "receives").line.kind = Kind::kMessage;
   }
   void Note(const facts::SpanAcknowledged& /*f*/, Span& span) { Tell(span, "acknowledges"); }
   void Note(const facts::SpanStored& /*f*/, Span& span) { Store(span); }
@@ -165,81 +233,132 @@ class SpanFollower {
   void Store(Span& span) {
     const bool is_repeat = std::exchange(span.was_stored, true);
     span.stores.insert(node_);
-    Line* line = Tell(span, "stores");
-    if (line != nullptr && is_repeat) line->detail = Detail::kReplica;
+    SpanAct& act = Tell(span, "stores");
+    act.is_never_folded = true;  // some invariants forbid a second store
+    if (is_repeat) act.line.detail = Detail::kReplica;
   }
 
   // Only its restart shows what a collector's disk has kept.
   void Note(const facts::Crashed& /*f*/) {
     Process& process = processes_[node_];
-    ++process.crashes;
-    process.has_decided = false;
+    process.is_down = process.is_collector;
+    process.announced = 0;
     for (auto& [content, span] : spans_) {
       span.receivers.erase(node_);
       if (process.is_collector) continue;
       if (!is_store_shared_) span.stores.erase(node_);
-      if (span.holders.erase(node_) > 0) Lose(span, "loses", ", which it had only in memory", "lost in a crash of ");
+      if (std::exchange(span.at[node_], {}).owed() != 0)
+        Lose(span, "loses", ", which it had only in memory", "lost in a crash of ");
     }
   }
 
   // --- collectors of tiers ---
 
   void Note(const facts::CollectorStarted& f) {
-    Process& process = processes_[node_];
-    process = {process.crashes, true, f.decides, false, event_};
+    const bool shares_file = std::ranges::any_of(topology_->tiers.at(f.tier).exporters,
+                                                 &collector::tiers::ExporterConfig::members_share_file);
+    processes_[node_] = {.is_collector = true,
+                         .decides = f.decides,
+                         .shares_file = shares_file,
+                         .destinations = f.destinations,
+                         .started = event_};
     for (auto& [content, span] : spans_) {
-      if (span.holders.erase(node_) + span.stores.erase(node_) == 0) continue;
-      span.unrestored.insert(node_);
-      has_unrestored_ = true;
+      if (span.stores.erase(node_) > 0 || span.at[node_].owed() != 0) span.unrestored.insert(node_);
+      span.at[node_].copies = {};
     }
+    has_unrestored_ = true;
   }
-  void TellUnrestored() {
+  void EndEvent() {
+    for (const auto& [act, custody] : std::exchange(releases_, {})) {
+      if (custody->owed() != 0)
+        acts_[act].line.remark = "it keeps another copy" + ForWhom(acts_[act].line.lanes.front(), custody->owed());
+    }
     if (!std::exchange(has_unrestored_, false)) return;
     for (auto& [content, span] : spans_) {
       for (const Lane node : std::exchange(span.unrestored, {})) {
         node_ = node;
-        Lose(span, "has lost", ", which was not on its disk", "lost in a restart of ");
+        const SpanCustody& custody = span.at[node];
+        Lose(span, custody.was_written ? "starts without" : "has lost",
+             custody.was_deleted   ? ", which it had deleted from its journal"
+             : custody.was_written ? ", which it had written to its journal"
+                                   : ", which was not on its disk",
+             "lost in a restart of ");
       }
     }
   }
+  // Most copies get no line: a collector announces one whenever two of its components share a span.
   void Note(const facts::SpanAccepted& f, Span& span) {
-    span.holders.insert(node_);
+    span.at[node_].Add(f.destinations, 1);
     span.unrestored.erase(node_);
-    if (f.acknowledged) return void(Tell(span, "acknowledges"));
-    if (processes_[node_].started == event_) return void(Tell(span, "reads", " back from its disk"));
-    Tell(span, "takes", ", without acknowledging it yet");
+    if (processes_[node_].started == event_ && span.at[node_].was_written) Tell(span, "reads", " back from its disk");
+  }
+  void Note(const facts::ProcessorChanged& f, Span& span) {
+    using Change = facts::ProcessorChanged::Change;
+    if (f.change == Change::kGrouped) Tell(span, "puts", " into groupbytrace").line.detail = Detail::kInside;
+    if (f.change == Change::kUndecided) Tell(span, "keeps", " for a decision").line.detail = Detail::kInside;
+    if (f.change == Change::kFollowed) Tell(span, "applies an earlier decision to").line.detail = Detail::kInside;
   }
   void Note(const facts::SpanForwarded& f, Span& span) {
-    span.holders.erase(node_);
-    Tell(span, "gets the acknowledgement of " + NameOfNode(names_, core::Number(f.to)) + " and forgets");
+    Forget(span, f.destinations, " to " + NameOfNode(names_, core::Number(f.to)));
   }
   void Note(const facts::SpanFiled& f, Span& span) {
-    span.holders.erase(node_);
-    span.unrestored.erase(node_);
+    span.at[node_].Add(f.destinations, -1);
+    span.at[node_].has_released = true;
     f.repeat ? void(Tell(span, "ignores", " as a repeat")) : Store(span);
   }
+  // A replica announces a span of an export as filed, and then as merged.
   void Note(const facts::ReportMerged& /*f*/, Span& span) {
     span.unrestored.erase(node_);
-    Store(span);
+    if (!span.stores.contains(node_)) Store(span);
   }
-  void Note(const facts::SpanDiscarded& f, Span& span) { Drop(span, f.reason); }
+  void Note(const facts::SpanDiscarded& f, Span& span) {
+    SpanCustody& custody = span.at[node_];
+    if (f.reason != Reason::kDuplicate) return Drop(span, f.destinations, f.reason);
+    custody.Add(f.destinations, -1);
+    if (custody.owed() == 0 && !custody.has_released)
+      Lose(span, "drops its only copy of", " as a duplicate", "dropped as a duplicate by ");
+  }
   void Note(const facts::AttemptEnded& f) {
     using Outcome = facts::ExportOutcome;
-    processes_[node_].waits_for = f.outcome == Outcome::kTimeout          ? "its last export timed out"
-                                  : f.outcome == Outcome::kRetryableError ? "its last export got a retryable error"
-                                                                          : "";
+    processes_[node_].waits_for = f.outcome == Outcome::kTimeout ? "its last export timed out"
+                                  : f.outcome == Outcome::kRetryableError
+                                      ? "it counted its last attempt as a retryable failure"
+                                      : "";
   }
-  void Drop(Span& span, Reason reason) {
-    const std::string rest(PhraseOf(reason).rest);
-    if (reason == Reason::kDuplicate) return void(Tell(span, "drops", rest));
-    span.holders.erase(node_);
+  void Forget(Span& span, facts::Destinations destinations, const std::string& to) {
+    if (IsTold(span)) forgotten_.try_emplace({event_, node_, span.id}, acts_.size());
+    Release(span, destinations, "forgets", " as delivered" + to);
+  }
+  void Drop(Span& span, facts::Destinations destinations, Reason reason) {
+    std::string why(PhraseOf(reason).rest);
+    // An exporter that cannot open its file announces the same reason as one that gets a permanent error.
+    if (reason == Reason::kRefused && processes_[node_].shares_file && !exports_.WasRefused(node_, span.id))
+      why = ": the queues of its balancer's members share a file, which only one can open";
     span.is_sampled_out |= reason == Reason::kSampledOut;
-    span.loss = "dropped by " + NameOfNode(names_, node_) + rest;
-    if (Line* line = Tell(span, "drops", rest)) line->failed = reason != Reason::kSampledOut;
+    span.loss = "dropped by " + NameOfNode(names_, node_) + why;
+    Release(span, destinations, "drops", ForWhom(node_, destinations) + why).line.failed =
+        reason != Reason::kSampledOut;
+  }
+  SpanAct& Release(Span& span, facts::Destinations destinations, const std::string& verb, const std::string& rest) {
+    SpanCustody& custody = span.at[node_];
+    custody.Add(destinations, -1);
+    custody.has_released = true;
+    if (IsTold(span)) releases_.emplace_back(acts_.size(), &custody);
+    return Tell(span, verb, rest);
   }
   void Lose(Span& span, const std::string& verb, const std::string& rest, const std::string& fate) {
     span.loss = fate + NameOfNode(names_, node_);
-    if (Line* line = Tell(span, verb, rest)) line->failed = true;
+    Tell(span, verb, rest).line.failed = true;
+  }
+  // " for archive". Empty if these are all destinations of the node.
+  std::string ForWhom(Lane node, facts::Destinations destinations) {
+    if (!processes_[node].is_collector || destinations == processes_[node].destinations) return "";
+    std::string text = (destinations & facts::kBackend) != 0 ? " for the backend" : "";
+    for (std::size_t tier = 0; tier < topology_->tiers.size(); ++tier) {
+      if ((destinations & (2U << tier)) != 0)
+        absl::StrAppend(&text, text.empty() ? " for " : " and ", topology_->tiers[tier].name);
+    }
+    return text;
   }
 
   // --- the trace ---
@@ -266,15 +385,29 @@ class SpanFollower {
 
   // --- the end ---
 
+  // A node has fewer copies than its facts say if it drops one silently, or if its last facts wait for a sync.
+  [[nodiscard]] bool HasAllCopies(Lane node) const {
+    return !levels_.contains(node) || std::cmp_greater_equal(levels_.at(node), processes_.at(node).announced);
+  }
+  void TellHolder(const Span& span, facts::Destinations destinations) {
+    const Process& process = processes_[node_];
+    const char* verb = "still holds";
+    std::string remark(process.decides && !process.has_decided ? "it has made no decision about the trace"
+                                                               : process.waits_for);
+    if (process.is_down || !HasAllCopies(node_)) {
+      verb = "has announced neither the delivery nor the drop of";
+      remark = process.is_down
+                   ? "it has gone down since"
+                   : absl::StrCat("it holds ", levels_[node_], " of ", Count(process.announced, "such span"));
+    }
+    Line& line = Tell(span, verb, ForWhom(node_, destinations)).line;
+    line.failed = true;
+    line.remark = std::move(remark);
+  }
   void TellWhereItIs(const Span& span) {
-    for (const Lane holder : span.holders) {
+    for (const auto& [holder, custody] : span.at) {
       node_ = holder;
-      const Process& process = processes_[holder];
-      if (Line* line = Tell(span, "still holds")) {
-        line->failed = true;
-        line->remark =
-            process.decides && !process.has_decided ? "it has made no decision about the trace" : process.waits_for;
-      }
+      if (custody.owed() != 0) TellHolder(span, custody.owed());
     }
     if (!subject_.is_alone || span.id != subject_.span || !span.was_stored || is_store_shared_) return;
     for (const bool has_received : {false, true}) {
@@ -285,6 +418,7 @@ class SpanFollower {
       if (lacking.empty()) continue;
       Line& line = TellOfTrace("does not store the span");
       line.lanes = std::move(lacking);
+      line.plural = "do not store the span";
       line.failed = true;
       line.remark =
           has_received ? "although a message has brought it" : "no message has brought it since the node started";
@@ -298,11 +432,13 @@ class SpanFollower {
   void SetFate(const Span& span, Waterfall::Span& row) const {
     constexpr std::string_view kStored = "stored";
     if (row.fate == kStored) return;
-    row.is_missing = span.stores.empty() && span.holders.empty() && !span.is_sampled_out;
+    const auto holder = std::ranges::find_if(span.at, [](const auto& at) { return at.second.owed() != 0; });
+    row.is_missing = span.stores.empty() && holder == span.at.end() && !span.is_sampled_out;
     if (!span.stores.empty()) {
       row.fate = kStored;
-    } else if (!span.holders.empty()) {
-      row.fate = "waits at " + NameOfNode(names_, *span.holders.begin());
+    } else if (holder != span.at.end()) {
+      const bool waits = !processes_.at(holder->first).is_down && HasAllCopies(holder->first);
+      row.fate = (waits ? "waits at " : "last seen at ") + NameOfNode(names_, holder->first);
     } else if (span.is_sampled_out) {
       row.fate = "sampled out";
     } else {
@@ -319,7 +455,7 @@ class SpanFollower {
   void Stress(const Waterfall::Span& row) {
     for (const std::uint64_t id : {row.id, row.parent}) {
       if (!starts_.contains(id)) continue;
-      Line& line = drafts_[starts_[id]].line;
+      Line& line = acts_[starts_[id]].line;
       line.detail = Detail::kNone;
       line.is_heard = true;
     }
@@ -339,61 +475,70 @@ class SpanFollower {
   }
 
   Line& TellOfTrace(std::string text) {
-    return drafts_.emplace_back(Draft{{event_, now_, Kind::kSpan, {node_}, std::move(text)}, ""}).line;
+    return acts_.emplace_back(SpanAct{{event_, now_, Kind::kSpan, {node_}, std::move(text)}}).line;
+  }
+  [[nodiscard]] bool IsTold(const Span& span) const { return subject_.Follows(span.id) && acts_.size() < kMostActs; }
+  SpanAct& Tell(const Span& span, const std::string& verb, const std::string& rest = "") {
+    if (!IsTold(span)) return untold_;
+    return acts_.emplace_back(SpanAct{{event_, now_, Kind::kSpan, {node_}, verb}, rest, span.id});
   }
 
-  // The spans that a node treats alike in one event share a line. So do a node's repeats between two crashes. Returns
-  // the line if it is new.
-  Line* Tell(const Span& span, const std::string& verb, const std::string& rest = "") {
-    if ((subject_.is_alone && span.id != subject_.span) || drafts_.size() >= kMostDrafts) return nullptr;
-    const std::string words = verb + rest;
-    const auto [own, is_first] = told_.try_emplace({node_, processes_[node_].crashes, words, span.id}, drafts_.size());
-    if (!is_first) {
-      Draft& earlier = drafts_[own->second];
-      // Some invariants forbid a second store, so it gets a line of its own.
-      if (verb != "stores" || earlier.line.event == event_) {
-        earlier.repeats += earlier.first_span == span.id ? 1 : 0;
-        earlier.until = now_;
-        return nullptr;
+  // In one event, a message arrives first, and the node's own messages leave last.
+  std::vector<SpanAct> WithPackets(const sim::Report& report) {
+    std::vector<SpanAct> all, sends;
+    for (const ExportPacket& message : exports_.PacketsIn(*report.timeline)) {
+      const sim::Timeline::Packet& packet = report.timeline->packets[message.place];
+      const bool is_export = message.meaning == ExportPacket::Meaning::kExport;
+      // SpanCarried tells of an export that arrives, and SpanAcknowledged of the cluster's acknowledgement.
+      const bool is_known = is_export
+                                ? packet.delivered != 0
+                                : packet.from < members_ && message.meaning == ExportPacket::Meaning::kAcknowledgement;
+      for (const std::uint64_t span : message.spans) {
+        if (!is_known && !packet.copy) sends.emplace_back(SendingOf(message, report)).span = span;
+        if (is_export || packet.delivered == 0) continue;
+        const auto forgets = forgotten_.extract({packet.delivered, packet.to, span});
+        all.emplace_back(ArrivalOf(message, report, !forgets.empty())).span = span;
+        if (forgets) AddRemark(all.back().line, std::exchange(acts_[forgets.mapped()], {}).line.remark);
       }
     }
-    for (std::size_t at = drafts_.size(); at-- > 0 && drafts_[at].line.event == event_;) {
-      Draft& draft = drafts_[at];
-      if (draft.spans == 0 || draft.line.lanes.front() != node_ || draft.line.text != verb || draft.rest != rest)
-        continue;
-      ++draft.spans;
-      own->second = at;
-      return nullptr;
+    acts_.insert(acts_.begin() + static_cast<std::ptrdiff_t>(first_of_end_), sends.begin(), sends.end());
+    for (SpanAct& act : acts_) {
+      if (act.line.kind == Kind::kMessage) AddSender(report.timeline->events.at(act.line.event).entries.front(), act);
+      if (!act.line.lanes.empty() && act.line.peer != act.line.lanes.front()) all.push_back(std::move(act));
     }
-    own->second = drafts_.size();
-    return &drafts_.emplace_back(Draft{{event_, now_, Kind::kSpan, {node_}, verb}, rest, span.id, 1}).line;
+    std::ranges::stable_sort(all, {}, [](const SpanAct& act) { return act.line.event; });
+    return all;
   }
-
-  [[nodiscard]] Line Finished(Draft draft) const {
-    Line& line = draft.line;
-    if (draft.spans == 0) return std::move(line);
-    const std::string object = subject_.is_alone  ? "the span"
-                               : draft.spans == 1 ? "span " + HexOf(draft.first_span)
-                                                  : Count(draft.spans, "span");
-    absl::StrAppend(&line.text, " ", object, draft.rest);
-    if (draft.repeats > 0 && line.remark.empty())
-      line.remark = Count(draft.repeats + 1, "time") + ", until " + Rounded(draft.until);
-    return std::move(line);
+  void AddSender(const sim::Entry& delivery, SpanAct& act) const {
+    if (delivery.kind != sim::Entry::Kind::kMessage) return;
+    act.line.peer = core::Number(delivery.peer);
+    act.rest = " from " + NameOfNode(names_, *act.line.peer);
+    if (std::max(act.line.lanes.front(), *act.line.peer) < members_) act.line.detail = Detail::kReplica;
   }
 
   const SpanSubject subject_;
+  const std::uint64_t last_;  // event
+  const BallotNames ballots_;
+  const collector::tiers::Topology* const topology_;  // null: there are no tiers
   const SpanLabels labels_;
   const std::vector<std::string> names_;
   const std::uint32_t members_;
   std::map<core::Fingerprint, Span> spans_;
   std::map<std::uint64_t, Waterfall::Span> rows_;  // these three by id
   std::map<std::uint64_t, core::Duration> began_;  // in true time
-  std::map<std::uint64_t, std::size_t> starts_;    // in `drafts_`
+  std::map<std::uint64_t, std::size_t> starts_;    // in `acts_`
   std::map<Lane, Process> processes_;
   std::set<Lane> leaders_;
   std::set<std::pair<Lane, std::uint32_t>> routes_;  // balancers, with the members that they chose
-  std::vector<Draft> drafts_;
-  std::map<std::tuple<Lane, std::uint32_t, std::string, std::uint64_t>, std::size_t> told_;
+  std::map<Lane, std::uint64_t> levels_;             // the copies that each node really holds, after its last step
+  ExportFollower exports_{subject_};
+  std::vector<Line> steps_;
+  std::vector<SpanAct> acts_;
+  SpanAct untold_;
+  // These three have places in `acts_`.
+  std::size_t first_of_end_ = 0;
+  std::vector<std::pair<std::size_t, const SpanCustody*>> releases_;                 // of this event
+  std::map<std::tuple<std::uint64_t, Lane, std::uint64_t>, std::size_t> forgotten_;  // by event, node and span
   bool is_store_shared_ = false, has_unrestored_ = false;
   Lane node_ = 0;  // of the current fact
   std::uint64_t event_ = 0;
@@ -403,8 +548,8 @@ class SpanFollower {
 }  // namespace
 
 absl::StatusOr<sim::Report> NoteSpans(ObservedRun run, const Experiment& experiment, const SpanSubject& subject,
-                                      Story& notes) {
-  SpanFollower follower(experiment, subject);
+                                      std::uint64_t last, Story& notes) {
+  SpanFollower follower(experiment, subject, last);
   Observer<SpanFollower, SpanFollower::Facts> observer({&follower});
   absl::StatusOr<sim::Report> report = run(&observer);
   if (report.ok()) follower.Finish(*report, notes);

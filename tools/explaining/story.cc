@@ -12,14 +12,6 @@
 namespace tools::story {
 namespace {
 
-std::string InPlural(std::string text) {
-  if (text.starts_with("is ")) return text.replace(0, 2, "are");
-  if (text.starts_with("does ")) return text.erase(2, 2);
-  const std::size_t end = std::min(text.find(' '), text.size());
-  const std::size_t ending = std::string_view(text).substr(0, end).ends_with("shes") ? 2 : 1;
-  return text.erase(end - ending, ending);
-}
-
 std::string WithSubjects(const Story& story, const Line& line, const std::string& text) {
   if (line.kind == Kind::kFault || line.lanes.empty()) return text;
   std::string subjects;
@@ -27,7 +19,7 @@ std::string WithSubjects(const Story& story, const Line& line, const std::string
     if (!subjects.empty()) subjects += lane == line.lanes.back() ? " and " : ", ";
     subjects += story.NameOf(lane);
   }
-  return subjects + " " + (line.lanes.size() > 1 ? InPlural(text) : text);
+  return subjects + " " + (line.lanes.size() > 1 ? line.plural : text);
 }
 
 std::string WithoutItsTime(const std::string& log) {
@@ -67,7 +59,7 @@ std::string Story::NameOf(Lane lane) const {
 }
 
 std::string Story::Sentence(const Line& line) const {
-  return WithSubjects(*this, line, line.remark.empty() ? line.text : line.text + " (" + line.remark + ")");
+  return WithSubjects(*this, line, line.text) + (line.remark.empty() ? "" : " (" + line.remark + ")");
 }
 
 std::string Story::Brief(const Line& line) const { return line.kind == Kind::kLog ? Caption(line) : Sentence(line); }

@@ -68,6 +68,11 @@ enum class Detail : std::uint8_t {
   kReplica,         // of a span: one more copy within the cluster
   kRecovered,       // of a fact: the node repeats it as it restarts
   kCut,             // of packets that do not arrive
+  kExport,          // the same, of a packet that carries the story's spans or answers them
+  kInside,          // of a span: it moves within a collector
+  kStep,            // of a message or timer that is told as it prints
+  kCheckpoint,      // or a snapshot
+  kFinalState,
 };
 
 // Identifies the object of a fact: a term, an entry, a session. Lines with a common topic belong together.
@@ -99,8 +104,20 @@ struct Line {
   std::optional<int> exit_status{};  // as in core::Details
   std::string_view type{};           // of a fact
   bool is_heard = false;             // the violated invariant listens to that fact
+  bool is_step = false;              // a handler of the node runs: for a message, a timer, a start or a shutdown
   std::vector<Topic> topics{};
+
+  std::string plural{};                 // of `text`, if the line can have several subjects
+  std::string effects{};                // of a step: "term: t1 -> t2; sends Vote{t2} to n0"
+  std::vector<std::uint32_t> fields{};  // that it changes, as in the timeline
+  std::vector<std::size_t> causes{};    // the steps that may have announced this fact or sent this message
 };
+
+inline void AddRemark(Line& line, std::string_view remark) {
+  line.remark.append(line.remark.empty() || remark.empty() ? "" : "; ").append(remark);
+}
+// Whether the line's packet comes from its peer. Otherwise it goes there.
+inline bool IsArrival(const Line& line) { return line.kind == Kind::kResult || line.kind == Kind::kMessage; }
 
 // Of data, or of a span.
 inline bool IsLoss(const Line& line) { return line.kind == Kind::kLoss || (line.kind == Kind::kSpan && line.failed); }

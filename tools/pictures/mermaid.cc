@@ -74,8 +74,7 @@ class MermaidWriter {
     std::ranges::sort(line.lanes);
     if (!line.peer) return Note(line.lanes, " " + text);
     const std::string subject = Name(line.lanes.front()), peer = Name(*line.peer);
-    return "  " + (line.kind == story::Kind::kResult ? peer + "-->>" + subject : subject + "->>" + peer) + ": " + text +
-           "\n";
+    return "  " + (story::IsArrival(line) ? peer + "-->>" + subject : subject + "->>" + peer) + ": " + text + "\n";
   }
 
   std::string Name(sim::Timeline::Endpoint endpoint) {

@@ -1,7 +1,9 @@
 #include "tools/pictures/page.h"
 
 #include <algorithm>
+#include <any>
 #include <deque>
+#include <map>
 #include <string_view>
 #include <utility>
 
@@ -43,6 +45,27 @@ std::string LinesOf(const Timeline::Event& event, std::size_t most_bytes) {
     text.append("\n").append(event.lines[i]);
   }
   return text;
+}
+
+// The kinds of lines, as `LineKind` in page/run.js has them.
+constexpr char kPacketLine = 'p', kSyncLine = 's', kRestartLine = 'r', kStructLine = 'f', kOtherLine = '-';
+
+char LetterOf(story::Kind kind) {
+  if (kind == story::Kind::kConnection || kind == story::Kind::kData) return kPacketLine;
+  return kind == story::Kind::kSynced ? kSyncLine : kOtherLine;
+}
+char LetterOf(const story::Line& line) {
+  if (line.detail == story::Detail::kCheckpoint) return kOtherLine;
+  if (line.kind == story::Kind::kStart && line.is_step) return kRestartLine;
+  return line.detail == story::Detail::kStep && line.peer ? kPacketLine : LetterOf(line.kind);
+}
+char LetterOf(const sim::Entry& entry) {
+  using Of = sim::Entry::Kind;
+  if (const auto* retold = std::any_cast<story::Kind>(&entry.detail)) return LetterOf(*retold);
+  if (entry.is_delivery()) return kPacketLine;
+  if (entry.kind == Of::kSynced || entry.kind == Of::kFileSynced) return kSyncLine;
+  if (entry.kind == Of::kFact && entry.phrase == nullptr) return kStructLine;
+  return entry.kind == Of::kRestarts ? kRestartLine : kOtherLine;
 }
 
 // Writes a run as page/run.js reads it. Long lists are columns, and sorted numbers are differences: both compress well.
@@ -115,6 +138,7 @@ class RunDataWriter : DataWriter {
       out_.BeginObject();
       Number("event", line->event);
       out_.Text("text", Displayable(story.Brief(*line)));
+      out_.Text("kind", std::string(1, LetterOf(*line)));
       out_.Text("tone", story::IsLoss(*line) ? "broken" : is_fault ? "fault" : line->proves ? "proves" : "");
       out_.EndObject();
     });
@@ -139,6 +163,15 @@ class RunDataWriter : DataWriter {
       Column("kind", timeline_.events, [](const Event& event) { return static_cast<int>(event.kind); });
       Column("lane", timeline_.events,
              [](const Event& event) { return event.places.size() == 1 ? std::int64_t{event.places.front()} : -1; });
+      std::map<std::string, std::size_t> patterns;
+      Column("lineKinds", timeline_.events, [&](const Event& event) {
+        std::string letters;
+        for (const sim::Entry& entry : event.entries) letters += LetterOf(entry);
+        return patterns.try_emplace(letters, patterns.size()).first->second;
+      });
+      std::vector<std::string_view> in_order(patterns.size());
+      for (const auto& [letters, place] : patterns) in_order[place] = letters;
+      List("patterns", in_order, [&](std::string_view letters) { out_.String(letters); });
       const std::size_t most_bytes = MostBytesOfAnEvent(timeline_);
       Column("text", timeline_.events, [&](const Event& event) {
         if (event.lines.size() == 1) return Intern(event.lines.front());

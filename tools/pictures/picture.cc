@@ -11,6 +11,7 @@
 #include "tools/experiments/confirmation.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/fact_phrases.h"
+#include "tools/explaining/protocol_story.h"
 #include "tools/explaining/story.h"
 #include "tools/explaining/twin.h"
 #include "tools/pictures/pipeline.h"
@@ -200,7 +201,8 @@ absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const 
                  .question = options.question,
                  .any_run = true,
                  .steps = false,
-                 .in_words = true};
+                 .in_words = true,
+                 .effects = options.fields && rehearsed.events <= story::kEventsWithSteps};
   if (rehearsed.violation && rehearsed.violation->event <= kSmallCause) how.even_steps = kSmallCause;
   absl::StatusOr<Explanation> told = Explain(experiment, rehearsed.seed, how);
   if (!told.ok()) return told.status();

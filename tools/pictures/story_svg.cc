@@ -1,12 +1,14 @@
 // A story as one static picture. Time runs down narrow lanes, and each sentence stands beside its mark.
 //
-// All text is monospaced, so the layout needs no font metrics. The colours are those of the page.
+// All text is monospaced, so the layout needs no font metrics. The colours are those of the page. They are
+// written out, because librsvg and other converters lack CSS variables.
 #include <algorithm>
 #include <map>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/substitute.h"
+#include "tools/experiments/names.h"
 #include "tools/explaining/story.h"
 #include "tools/pictures/story_picture.h"
 #include "tools/support/number_text.h"
@@ -18,33 +20,18 @@ namespace tools {
 namespace {
 
 constexpr const char* kStoryStyle = R"(<style>
-svg{--paper:#fff;--ink:#16191d;--muted:#555d68;--pale:#c9cfd6;--bad:#b83a00;--good:#00694d;--fault:#7a5200;--lead:#0072b2}
-@media(prefers-color-scheme:dark){
-svg{--paper:#14171b;--ink:#eceff3;--muted:#a6afbb;--pale:#4e5763;--bad:#ff9257;--good:#4fd6ac;--fault:#f2c25c;--lead:#74c0f5}}
-svg{color:var(--ink,#000);font:13px ui-monospace,"DejaVu Sans Mono",Menlo,Consolas,monospace}
+svg{font-size:13px;font-family:ui-monospace,"DejaVu Sans Mono",Menlo,Consolas,monospace}
 text,tspan,circle,rect{fill:currentColor}
 path{fill:none;stroke:currentColor;stroke-width:1.6;stroke-linejoin:round}
-.card{fill:var(--paper,#fff);stroke:var(--pale,#ccc)}.paper{color:var(--paper,#fff)}.band{fill:#e69f00;opacity:.13}
-.muted{color:var(--muted)}.bad{color:var(--bad)}.good{color:var(--good)}.fault{color:var(--fault)}
 .strong{font-weight:700}.small{font-size:11px}.cross{stroke-width:2.6}.dashed{stroke-dasharray:4 3}
-.lane{color:var(--pale)}.up{stroke-width:5}.leader{stroke-width:5;color:var(--lead)}.down{stroke-dasharray:2 4}
+.up,.leader{stroke-width:5}.down{stroke-dasharray:2 4}.band{fill:#e69f00;opacity:.13}
+svg{color:#16191d}.card{fill:#fff;stroke:#c9cfd6}.paper{color:#fff}.muted{color:#555d68}
+.bad{color:#b83a00}.good{color:#00694d}.fault{color:#7a5200}.lane{color:#c9cfd6}.leader{color:#0072b2}
+@media(prefers-color-scheme:dark){
+svg{color:#eceff3}.card{fill:#14171b;stroke:#4e5763}.paper{color:#14171b}.muted{color:#a6afbb}
+.bad{color:#ff9257}.good{color:#4fd6ac}.fault{color:#f2c25c}.lane{color:#4e5763}.leader{color:#74c0f5}}
 </style>
 )";
-
-// At most four rows, broken at spaces where possible.
-std::vector<std::string> WrappedRows(std::string text, std::size_t width) {
-  constexpr std::size_t kMostRows = 4;
-  std::vector<std::string> rows;
-  while (!text.empty() && rows.size() < kMostRows) {
-    std::string row = Fitted(text, width);
-    const std::size_t space = row.rfind(' ');
-    if (row != text && space != std::string::npos && space > width / 2) row.resize(space + 1);
-    text.erase(0, row.size());
-    rows.push_back(std::move(row));
-  }
-  if (!text.empty()) rows.back() += "…";
-  return rows;
-}
 
 // A long path keeps its last folder and its name.
 std::string WithShortPath(const std::string& text, const std::string& path) {
@@ -67,6 +54,11 @@ class StoryDrawing {
       for (const story::Lane lane : line->lanes) x_[lane] = 0;
       if (line->peer) x_[*line->peer] = 0;
       if (line->proves && line->kind != Kind::kRequest) last_result_ = line;
+    }
+    if (run_.violation && !story_.is_whole) {
+      for (const core::NodeId node : NodesOf(*run_.violation)) {
+        if (core::Number(node) < story_.nodes) x_[core::Number(node)] = 0;
+      }
     }
     const int gap = x_.size() <= 3 ? 64 : x_.size() <= 12 ? 40 : 22;
     for (const auto& [lane, unused] : x_) longest_name_ = std::max(longest_name_, WidthOf(LaneName(lane)));
@@ -171,10 +163,18 @@ class StoryDrawing {
     return line.kind == Kind::kRole ? "leader" : "";
   }
 
+  [[nodiscard]] bool IsArrivalOfDrawnRequest(const Line& line) const {
+    return line.is_step && std::ranges::any_of(lines_, [&](const Line* request) {
+             return request->kind == Kind::kRequest && request->lanes.front() == line.peer &&
+                    request->peer == line.lanes.front() && request < &line &&
+                    (!request->sequel || &story_.lines[*request->sequel] > &line);
+           });
+  }
+
   void DrawMark(const Line& line, int x, int y, const std::string& look) {
-    if (line.peer && (line.kind == Kind::kResult || line.kind == Kind::kMessage))
-      return DrawArrow(x_[*line.peer], x, y, look);
-    if (line.peer) return DrawArrow(x, x_[*line.peer], y, line.failed ? look + " dashed" : look);
+    const bool has_arrow = line.peer && !IsArrivalOfDrawnRequest(line);
+    if (has_arrow && story::IsArrival(line)) return DrawArrow(x_[*line.peer], x, y, look);
+    if (has_arrow) return DrawArrow(x, x_[*line.peer], y, line.failed ? look + " dashed" : look);
     if (line.kind == Kind::kStop) return Path(marks_, look + " cross", x - 6, y - 6, "l12 12m0-12l-12 12");
     if (line.file.empty()) {
       absl::SubstituteAndAppend(&marks_, R"(<circle class="$0" cx="$1" cy="$2" r="4.5"/>)", look, x, y);
@@ -225,9 +225,10 @@ class StoryDrawing {
   }
 
   void Paragraph(int x, const std::string& look, const std::string& text, int space_above = 0) {
+    constexpr std::size_t kMostRows = 4;
     y_ += space_above;
     for (const std::string& row :
-         WrappedRows(scenarios::Printable(text), std::max(width_ - kMargin - x, kLetter) / kLetter)) {
+         WrappedRows(scenarios::Printable(text), std::max(width_ - kMargin - x, kLetter) / kLetter, kMostRows)) {
       Text(x, y_, look, row);
       y_ += kWrappedRow;
     }

@@ -121,7 +121,7 @@ void Retell(std::shared_ptr<const story::Story> told, PicturedRun& run) {
   }
   for (const story::Line& line : story.lines) {
     sim::Timeline::Event& event = run.timeline.events[line.event];
-    AddEntry({.content = Displayable(story.Brief(line))}, event);
+    AddEntry({.content = Displayable(story.Brief(line)), .detail = line.kind}, event);
     if (line.kind == story::Kind::kSynced && event.kind == Kind::kOther) event.kind = Kind::kSync;
   }
   JoinClientLanes(story, run.timeline);

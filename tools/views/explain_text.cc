@@ -7,7 +7,9 @@
 #include <string_view>
 #include <utility>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "scenarios/format/text.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/folding.h"
@@ -290,7 +292,30 @@ std::vector<std::string> NodeNamesIn(const scenarios::SeedFile& file) {
   return experiment.ok() ? NodeNamesOf(*experiment) : std::vector<std::string>{};
 }
 
+std::string OnOneLine(const google::protobuf::Message& message) {
+  std::string text = scenarios::PrintText(message);
+  std::ranges::replace(text, '\n', ' ');
+  absl::RemoveExtraAsciiWhitespace(&text);
+  return scenarios::Printable(text);
+}
+
 }  // namespace
+
+std::string LoadText(const scenarios::SeedFile& file, const std::string& indent) {
+  const auto& traces = file.scenario().traces();
+  std::vector<std::string> parts;
+  if (file.has_requests() && !file.scenario().has_traces())
+    parts.push_back(Count(file.requests().request_size(), "request") + " before the run settles");
+  if (file.input_size() > 0) parts.push_back(Count(file.input_size(), "recorded export"));
+  if (traces.has_generated()) parts.push_back("generated { " + OnOneLine(traces.generated()) + " }");
+  if (parts.empty() && traces.tiers().empty()) return "";
+  if (const std::uint32_t nodes = file.scenario().cluster().nodes(); nodes > 0)
+    parts.push_back("a cluster of " + Count(nodes, "node"));
+  const std::string gap(indent.empty() ? 10 : 2, ' ');
+  std::string text = indent + "load" + gap + absl::StrJoin(parts, "; ") + "\n";
+  for (const auto& tier : traces.tiers()) absl::StrAppend(&text, indent, "tier", gap, OnOneLine(tier), "\n");
+  return text;
+}
 
 std::string Steps(const ShrinkOutcome& outcome) {
   const SeedFileSize from = scenarios::SizeOf(outcome.first.file), to = scenarios::SizeOf(outcome.last.file);
@@ -324,7 +349,7 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
   }
   if (const std::string& model = file.scenario().cluster().kernel().file_system(); !model.empty())
     text += "  cluster.kernel.file_system  " + scenarios::Printable(model) + " (the mildest on which it was seen)\n";
-  return text;
+  return file.scenario().has_traces() ? text + LoadText(file, "  ") : text;
 }
 
 std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, const Counterfactuals& ablation) {

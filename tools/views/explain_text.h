@@ -15,6 +15,9 @@ inline constexpr std::size_t kMostSteps = 40;  // of `explain --steps`
 // "9 -> 2 faults, 214 -> 1 requests, 7 -> 3 nodes, 31 -> 4 settings, 18 226 -> 143 events".
 std::string Steps(const ShrinkOutcome& outcome);
 
+// The lines "load" and "tier": the clients or applications of a seed file, and each tier with its settings.
+std::string LoadText(const scenarios::SeedFile& file, const std::string& indent = "");
+
 // The parts of a shrunk cause, one per line with its effect on the outcome, and the remaining settings.
 std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation);
 

@@ -49,6 +49,18 @@ std::string ShortSentence(const story::Story& story, const story::Line& line) {
   return fitted == text ? text : fitted + " ...";
 }
 
+// In a file or a pipe, each step has one line. A terminal with colours gets indented rows.
+std::string EffectsText(const story::Line& line, std::size_t width) {
+  constexpr std::size_t kIndent = 25, kLeastRoom = 40;
+  if (line.effects.empty()) return "";
+  const std::string effects = "=> " + scenarios::Printable(line.effects);
+  if (width < kIndent + kLeastRoom) return "  " + effects;
+  std::string text;
+  for (const std::string& row : WrappedRows(effects, width - kIndent, SIZE_MAX))
+    text.append("\n").append(kIndent, ' ').append(row);
+  return text;
+}
+
 void WriteStoryLine(const story::Story& story, const story::Line& line, FieldWriter& out) {
   out.BeginObject();
   out.Whole("event", line.event);
@@ -63,10 +75,24 @@ void WriteStoryLine(const story::Story& story, const story::Line& line, FieldWri
   if (line.bytes && !line.file.empty()) out.Whole("offset", line.bytes->begin);
   if (line.bytes) out.Whole("size", line.bytes->end - line.bytes->begin);
   out.Text("text", story.Sentence(line));
+  if (!line.effects.empty()) out.Text("effects", scenarios::Printable(line.effects));
   out.EndObject();
 }
 
 }  // namespace
+
+std::vector<std::string> WrappedRows(std::string text, std::size_t width, std::size_t most) {
+  std::vector<std::string> rows;
+  while (!text.empty() && rows.size() < most) {
+    std::string row = Fitted(text, width);
+    const std::size_t space = row.rfind(' ');
+    if (row != text && space != std::string::npos && space > width / 2) row.resize(space + 1);
+    text.erase(0, row.size());
+    rows.push_back(std::move(row));
+  }
+  if (!text.empty()) rows.back() += "…";
+  return rows;
+}
 
 std::string ProgramsOfStory(const story::Story& story) {
   std::string text;
@@ -90,6 +116,7 @@ std::string StoryText(const story::Story& story, std::size_t most, const Style& 
     core::AppendDuration(time, line->time);
     if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
     if (story::IsLoss(*line)) told = style.Bad(told);
+    told += EffectsText(*line, style.color ? ScreenWidth() : 0);
     text += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
     text.append(line->proves ? " * " : "   ").append(told).append("\n");
   }

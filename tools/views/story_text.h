@@ -3,12 +3,16 @@
 
 #include <cstddef>
 #include <string>
+#include <vector>
 
 #include "tools/explaining/story.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
+
+// At most this many rows, broken at spaces where possible.
+std::vector<std::string> WrappedRows(std::string text, std::size_t width, std::size_t most);
 
 // "n0 n1: etcd"
 std::string ProgramsOfStory(const story::Story& story);

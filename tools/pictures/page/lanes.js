@@ -212,10 +212,12 @@ function drawEvent(frame, {run, rowOf}, event, roomy) {
 function captionsOf(run, event, lane) {
   const name = run.lanes[lane].name + " ";
   if (run.lanes[lane].client) return [];
-  const chosen = run.storyOf(event).map(({text}) => text), lines = chosen.length > 0 ? chosen : run.linesOf(event);
-  const captions = lines.filter((line) => line.startsWith(name)).map((line) => line.slice(name.length));
-  const news = captions.includes("restarts") && event !== run.violation?.event ? ["restarts"] : captions;
-  return news.filter((text) => !/^(hears from|synced|sends|connects|accepts|closes|refuses|resets) /.test(text)).map((text) => text.replace(/^announces /, ""));
+  const chosen = run.storyOf(event), kinds = run.lineKindsOf(event);
+  const lines = chosen.length > 0 ? chosen : run.linesOf(event).map((text, i) => ({text, kind: kinds[i]}));
+  const own = lines.filter(({text, kind}) => text.startsWith(name) && kind !== LineKind.packet && kind !== LineKind.sync);
+  const restart = event !== run.violation?.event && own.find(({kind}) => kind === LineKind.restart);
+  const withoutVerb = (text) => text.slice(text.indexOf(" ") + 1);
+  return (restart ? [restart] : own).map(({text, kind}) => (kind === LineKind.struct ? withoutVerb : String)(text.slice(name.length)));
 }
 
 const typeOf = (text) => text.replace(/[{,].*/, "");

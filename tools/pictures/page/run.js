@@ -2,6 +2,7 @@
 // Event 0 is the start of the run. Times are nanoseconds.
 
 const Kind = {start: 0, delivery: 1, timer: 2, sync: 3, request: 4, timeout: 5, fault: 6, other: 7};
+const LineKind = {packet: "p", sync: "s", restart: "r", struct: "f"};
 const Fate = {delivered: 0, inFlight: 1};  // every other fate is a loss
 const Ending = {open: 0, answered: 1, refused: 2, timedOut: 3};
 const ENDINGS = ["no answer yet", "answered", "refused", "timed out"];
@@ -119,6 +120,7 @@ class Run {
   storyOf(event) { return this.chosen?.filter((line) => line.event === this.numberOf(event)) ?? []; }
 
   linesOf(event) { return this.texts[this.events.text[event]].split("\n"); }
+  lineKindsOf(event) { return this.events.patterns[this.events.lineKinds[event]]; }
   deliveryOf(packet) { return this.packets.sent[packet] + this.packets.outcome[packet]; }
 
   // A delivered packet's text is in the first line of its delivery: "n1 hears from n0: Vote{t1}".
