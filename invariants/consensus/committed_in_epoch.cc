@@ -20,6 +20,7 @@ struct CommittedInEpoch {
   struct Premature {
     core::NodeId node{};
     facts::Committed commit;
+    core::Duration at{};
   };
 
   ByNode<core::Epoch> current;
@@ -30,7 +31,7 @@ struct CommittedInEpoch {
     current[node] = std::max(current[node], f.epoch);
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs) {
+  Ruling On(core::NodeId node, const facts::Committed& f, const LogViews& logs, core::TrueTime now) {
     if (f.index <= committed || f.index.value > logs.committed().size()) return Ruling::Noted();
     committed = f.index;
     // A primary's facts may wait for its disk. Then a follower announces the commit first, perhaps in a later epoch.
@@ -38,7 +39,7 @@ struct CommittedInEpoch {
     const std::uint64_t chain = logs.committed().ChainAt(f.index);
     const bool is_safe =
         logs.HasMajority([&](core::NodeId one) { return current[one] >= epoch && logs[one].Holds(f.index, chain); });
-    if (!is_safe && !premature) premature = Premature{node, {f.index, epoch}};
+    if (!is_safe && !premature) premature = Premature{node, {f.index, epoch}, now.time_since_epoch()};
     return Ruling::Fine();
   }
 
@@ -47,7 +48,8 @@ struct CommittedInEpoch {
     if (!premature) return rulings;
     rulings.push_back(
         Ruling::Broken(core::Texts(premature->node, " committed ", premature->commit.index,
-                                   " before a majority held it and had synchronised in ", premature->commit.epoch)));
+                                   " before a majority held it and had synchronised in ", premature->commit.epoch))
+            .With({.nodes = {premature->node}, .cause_at = premature->at}));
     return rulings;
   }
 };

@@ -32,6 +32,7 @@ struct ElectedByMajority {
     core::Epoch epoch;
     core::List<core::NodeId> voters;
     core::Membership membership;
+    core::Duration at{};
   };
 
   core::Map<core::Epoch, core::List<Vote>> votes;
@@ -55,7 +56,7 @@ struct ElectedByMajority {
     nodes[node].restarting = false;
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::LeaderElected& f) {
+  Ruling On(core::NodeId node, const facts::LeaderElected& f, core::TrueTime now) {
     const std::optional<core::Membership>& membership = nodes[node].membership;
     // A leader may announce its election again, after it has changed the membership.
     if (!membership || nodes[node].elected == f.epoch) return Ruling::Noted();
@@ -66,7 +67,7 @@ struct ElectedByMajority {
         voters.push_back(vote.voter);
     }
     const bool won = membership->HasMajority([&](core::NodeId voter) { return std::ranges::count(voters, voter) > 0; });
-    if (!won && !unelected) unelected = Unelected{node, f.epoch, voters, *membership};
+    if (!won && !unelected) unelected = Unelected{node, f.epoch, voters, *membership, now.time_since_epoch()};
     return Ruling::Fine();
   }
 
@@ -75,7 +76,8 @@ struct ElectedByMajority {
     if (!unelected) return rulings;
     rulings.push_back(
         Ruling::Broken(core::Texts(unelected->node, " was elected in ", unelected->epoch, " with durable votes from ",
-                                   unelected->voters, ", which is no majority of ", unelected->membership)));
+                                   unelected->voters, ", which is no majority of ", unelected->membership))
+            .With({.nodes = {unelected->node}, .cause_at = unelected->at}));
     return rulings;
   }
 };

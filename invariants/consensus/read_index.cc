@@ -28,6 +28,7 @@ struct ReadIndex {
     Begun read;
     core::NodeId leader{};
     core::Index permitted;
+    core::Duration at{};
   };
 
   core::Index committed;       // the highest commit index of any node so far
@@ -44,11 +45,12 @@ struct ReadIndex {
     latest[client] = {f.request, committed};
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::ReadPermitted& f) {
+  Ruling On(core::NodeId node, const facts::ReadPermitted& f, core::TrueTime now) {
     const std::size_t client = core::Number(f.request.client);
     // The client has abandoned this read, and will ignore its answer.
     if (client >= latest.size() || latest[client].request != f.request) return Ruling::Noted();
-    if (f.index < latest[client].committed && !stale) stale = Stale{latest[client], node, f.index};
+    if (f.index < latest[client].committed && !stale)
+      stale = Stale{latest[client], node, f.index, now.time_since_epoch()};
     return Ruling::Fine();
   }
 
@@ -58,7 +60,8 @@ struct ReadIndex {
     rulings.push_back(Ruling::Broken(core::Text(stale->leader) + " permitted the read " +
                                      core::Text(stale->read.request) + " at " + core::Text(stale->permitted) +
                                      ", although " + core::Text(stale->read.committed) +
-                                     " was committed before the read began"));
+                                     " was committed before the read began")
+                          .With({.nodes = {stale->leader}, .cause_at = stale->at}));
     return rulings;
   }
 };

@@ -9,6 +9,9 @@
 
 namespace sim {
 
+// A timeline has this and an event's number in place of a value that it does not follow yet.
+inline constexpr std::string_view kNotRecorded = "(large: not recorded before event ";
+
 // A short value without a map is returned whole. A map or a long list gives only its entries that differ, at any depth:
 // "[added k1:5, changed k2:[removed x]]". "#3" is a position in a list, and "…" an unchanged part of a struct.
 std::string Difference(std::string_view before, std::string_view after);

@@ -235,7 +235,7 @@ void TimelineRecorder::NoteField(std::uint32_t node, std::uint32_t field, const 
   fields_[field].append(value.text, place);
   if (const std::uint64_t from = FollowedFrom(value.text.size(), last_event_, options_); event() < from) {
     known = {std::nullopt, from};
-    value.text = "(large: not recorded before event " + std::to_string(from) + ")";
+    value.text = std::string(kNotRecorded) + std::to_string(from) + ")";
   }
   timeline_.changes.push_back({event(), node, field, BriefOf(value, fields_[field].is_list)});
   if (options_.differences) timeline_.changes.back().difference = DifferenceTo(value.text, known);

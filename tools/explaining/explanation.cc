@@ -89,7 +89,20 @@ class Explainer {
   }
   [[nodiscard]] std::uint64_t LastEventOf(const sim::Report& report) const {
     if (!question_.events.empty()) return std::ranges::max(question_.events);
-    return report.violation && question_.empty() ? report.violation->event : report.events;
+    return report.violation && question_.empty() ? cause_event_.value_or(report.violation->event) : report.events;
+  }
+
+  // Some invariants report an early mistake only at the end of the run, and give its time and node. Its story ends
+  // there.
+  void FindCauseEvent(const core::Details& details) {
+    if (!details.cause_at || details.nodes.empty()) return;
+    const absl::StatusOr<sim::Report> report =
+        Run(Limited(how_.max_events), {.seed = seed_, .causes = true, .extras = {.seeks_causes = false}});
+    for (std::size_t i = 0; report.ok() && i < report->causes.size(); ++i) {
+      const sim::Cause& cause = report->causes[i];
+      if (cause.time == details.cause_at && std::ranges::count(cause.places, core::Number(details.nodes.front())) > 0)
+        cause_event_ = i + 1;
+    }
   }
 
   // Visits the entries of the events in [first, end). As in a recording, event 1 has those of the start too.
@@ -117,11 +130,12 @@ class Explainer {
         drawn_.traffic ? story::FindSubject(rehearse, question_, subjects) : rehearse(nullptr);
     if (!first.ok() || !CheckViolated(*first).ok()) return first;
     told_.first_trace = subjects.example;
+    if (first->violation && question_.empty()) FindCauseEvent(first->violation->details);
     const std::uint64_t last = LastEventOf(*first);
     if (!question_.events.empty() && last > first->events)
       return absl::NotFoundError(
           absl::StrCat("there is no event ", last, ": the run has ", Count(first->events, "event")));
-    const std::uint64_t limit = std::min(how_.max_events, (how_.timeline ? first->events : last) + 1);
+    const std::uint64_t limit = std::min(how_.max_events, (how_.timeline || cause_event_ ? first->events : last) + 1);
     sim::TimelineOptions timeline = FieldsFrom(UINT64_MAX);
     const bool tells_effects = how_.effects && (first->violation || !question_.empty());
     if ((how_.steps || tells_effects) && question_.events.size() < 2 && !question_.is_about_spans()) {
@@ -224,11 +238,11 @@ class Explainer {
     told_.past = told_.past_events.size();
     if (how_.steps) TellPast();
     if (!told_.report.timeline) return;
-    told_.story =
-        std::make_shared<story::Story>(story::Narrate(drawn_.scenario.plan, told_.report, std::move(notes_),
-                                                      {last_, told_.past_events, is_asked_for, explains_violation(),
-                                                       how_.effects, explains_violation() && violation().node},
-                                                      told_.history, told_.seen));
+    told_.story = std::make_shared<story::Story>(
+        story::Narrate(drawn_.scenario.plan, told_.report, std::move(notes_),
+                       {last_, told_.past_events, is_asked_for, explains_violation(), how_.effects,
+                        explains_violation() && (violation().node || cause_event_)},
+                       told_.history, told_.seen));
   }
 
   void TellPast() {
@@ -358,6 +372,7 @@ class Explainer {
   Experiment drawn_;  // by a swarm
   RecordedHistory recorded_;
   story::Story notes_;
+  std::optional<std::uint64_t> cause_event_;
   std::uint64_t last_ = 0;        // the event at which the explanation ends
   std::set<std::uint64_t> seen_;  // events
   Explanation told_;

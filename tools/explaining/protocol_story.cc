@@ -316,7 +316,7 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
                         std::min<std::uint64_t>(ending.event, timeline.events.size() - 1));
   LinkSteps(steps, story);
   if (ending.tells_effects) AddEffects(timeline, steps, collector_steps, blamed, story);
-  if (ending.tells_effects && ending.is_violation)
+  if (ending.tells_effects && ending.is_violation && ending.event == report.violation->event)
     AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
   Conclude(story, ending.event, report, history, seen);
   RankFacts(story, blamed, ending);

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <any>
 
+#include "sim/observers/difference.h"
+
 namespace tools::story {
 
 const sim::SyncDetail* SyncIn(const sim::Timeline::Event& event) {
@@ -33,6 +35,11 @@ StepIndex::StepIndex(const sim::Timeline& timeline, std::uint64_t first, std::ui
 
 // A crash empties all fields. So a restart is compared with the state before the crash.
 void StepIndex::AddChanges(std::uint64_t last) {
+  const auto add = [this](std::uint64_t event, const sim::Timeline::Change* before,
+                          const sim::Timeline::Change* after) {
+    if (!before->value.starts_with(sim::kNotRecorded) && !after->value.starts_with(sim::kNotRecorded))
+      steps_[{after->node, event}].changes.push_back({before, after});
+  };
   using Fields = std::map<std::uint32_t, const sim::Timeline::Change*>;
   std::map<Lane, Fields> now, before_stop;
   auto change = timeline_.changes.begin();
@@ -44,13 +51,13 @@ void StepIndex::AddChanges(std::uint64_t last) {
     for (; change != timeline_.changes.end() && change->event == event; ++change) {
       const sim::Timeline::Change* const old = std::exchange(now[change->node][change->field], &*change);
       if (old != nullptr && !change->difference.empty() && !before_stop.contains(change->node))
-        steps_[{change->node, event}].changes.push_back({old, &*change});
+        add(event, old, &*change);
     }
     for (const sim::Entry& entry : timeline_.events[event].entries) {
       const Lane node = core::Number(entry.node);
       if (entry.kind != sim::Entry::Kind::kRestarts) continue;
       for (const auto& [field, old] : before_stop[node]) {
-        if (old->value != now[node][field]->value) steps_[{node, event}].changes.push_back({old, now[node][field]});
+        if (old->value != now[node][field]->value) add(event, old, now[node][field]);
       }
       before_stop.erase(node);
     }

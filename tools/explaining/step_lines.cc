@@ -43,7 +43,11 @@ std::string NameOfField(const Timeline& timeline, std::uint32_t field) {
 std::string ChangesText(const Timeline& timeline, const StepIndex::Step& step, bool is_restart) {
   std::vector<std::string> parts;
   for (const auto& [before, after] : step.changes) {
-    const std::string old = is_restart || before->value.size() <= kShortValue ? Cut(before->value, 60) + " -> " : "";
+    const std::string old =
+        is_restart || before->value.size() <= kShortValue
+            ? (before->value.size() > after->value.size() + kShortValue ? Cut(before->value, 60) : before->value) +
+                  " -> "
+            : "";
     parts.push_back(
         absl::StrCat(NameOfField(timeline, after->field), ": ", old, old.empty() ? after->difference : after->value));
   }
