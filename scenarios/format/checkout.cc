@@ -87,6 +87,17 @@ bool HasAnyProgram(const fs::path& folder, const Platform& platform) {
   });
 }
 
+// A seed file may also lie in an unrelated repository. Two checkouts of one project share most names at their roots.
+bool MayBeSameProject(const fs::path& recorded, const fs::path& root) {
+  int balance = 0;
+  std::error_code error;
+  for (fs::directory_iterator entry(root, error), end; !error && entry != end; entry.increment(error)) {
+    const std::string name = entry->path().filename();
+    if (!name.starts_with('.')) balance += Exists(recorded / name) ? 1 : -1;
+  }
+  return balance > 0 || !Exists(recorded);
+}
+
 // Without a repository, a copy shows in that both trees have the seed file at the same place.
 std::optional<Move> MoveOfCopy(const fs::path& recorded, const fs::path& seed) {
   for (const fs::path& to : OwnFoldersUpFrom(seed.parent_path())) {
@@ -135,22 +146,21 @@ void MoveToOwnCheckout(faultline::scenarios::SeedFile& file, const std::string& 
   const fs::path seed = checkouts::Real(fs::path(path).parent_path()) / fs::path(path).filename();
   const fs::path root = CheckoutOf(seed.parent_path());
   if (from.empty() && checkouts::Exists(recorded)) from = CheckoutOf(recorded);  // up to 0.2.0, none was recorded
-  const std::optional<checkouts::Move> move = from.size() > 1 && !root.empty()
-                                                  ? checkouts::Move{from, root}
-                                                  : checkouts::MoveOfCopy(recorded.empty() ? from : recorded, seed);
+  const std::optional<checkouts::Move> move =
+      from.size() > 1 && !root.empty() && checkouts::MayBeSameProject(from, root)
+          ? checkouts::Move{from, root}
+          : checkouts::MoveOfCopy(recorded.empty() ? from : recorded, seed);
   checkouts::Platform& platform = *file.mutable_platform();
-  const checkouts::Platform before = platform;
   if (move) {
     // A checkout may have the name of a node's own folder, such as /data, which the commands then mean.
     const auto is_named = [&](const auto& loaded) { return loaded.path().starts_with(move->from + "/"); };
     if (std::ranges::any_of(platform.files(), is_named) || move->from.rfind('/') > 0)
       move->Apply(*file.mutable_scenario());
+    // If this checkout has not built its programs, the run must fail, and must not take any others.
     move->Apply(platform);
-  }
-  if (recorded.empty() || (move && checkouts::HasAnyProgram(platform.scenario_folder(), platform))) return;
-  // If this checkout has not built its programs, the run must fail, and must not take those of the other one.
-  if (const auto found = checkouts::SearchForPrograms(before, seed, move ? fs::path(move->to) : root))
+  } else if (const auto found = checkouts::SearchForPrograms(platform, seed, root)) {
     platform.set_scenario_folder(found->string());
+  }
 }
 
 }  // namespace scenarios

@@ -1,4 +1,4 @@
-// The comment at the top of a violation's seed file, for the person who reviews it. No program reads it.
+// The comment at the top of a violation's seed file, for its reviewer. No program reads it.
 #pragma once
 
 #include <string>

@@ -114,7 +114,7 @@ TEST_F(SeedFiles, KeepsRequests) {
 
 TEST_F(SeedFiles, BeginsWithTheReplayCommand) {
   EXPECT_TRUE(PrintSeedFile(SeedFileOf(Scenario(), Violated(), {}, "0.1.0"))
-                  .starts_with("# faultline replay story.seed\nformat: 1\n"));
+                  .starts_with("# faultline replay story.seed\n#\n# violates  "));
 }
 
 TEST_F(SeedFiles, AFailedWriteLeavesNoFile) {
