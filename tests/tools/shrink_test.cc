@@ -13,6 +13,7 @@
 #include "tools/binding/catalog.h"
 #include "tools/commands.h"
 #include "tools/experiments/experiment.h"
+#include "tools/shrinking/finding.h"
 #include "tools/shrinking/reduce_tiers.h"
 #include "tools/support/exit_code.h"
 
@@ -131,9 +132,18 @@ TEST(Shrink, CorrectProtocolsRecoverInTheReducedSettleTime) {
 // A read must hit an expired lease to the millisecond, and most removals shift that timing. Searching small storms for
 // the violation is faster than reducing the big one. Long stretches of heartbeats are then removed slice by slice.
 TEST(Shrink, ATimingDependentViolationIsFoundInASmallStorm) {
-  const ShrinkOutcome outcome = Shrunken(Found("frozen_lease"), {.jobs = 2});
-  EXPECT_LE(scenarios::SizeOf(outcome.last.file).requests, 10u);
-  EXPECT_LE(250 * outcome.last.events, outcome.first.events);
+  std::uint64_t fewest = UINT64_MAX;
+  const ShrinkOutcome outcome = *Shrink(Found("frozen_lease"), {.jobs = 2}, [&](const ShrinkOutcome& so_far) {
+    fewest = std::min(fewest, so_far.last.events);
+  });
+  EXPECT_LE(scenarios::SizeOf(outcome.last.file).requests, 10U);
+  EXPECT_LE(250 * fewest, outcome.first.events);
+  // The result then grows, in exchange for its rate.
+  EXPECT_LE(50 * outcome.last.events, outcome.first.events);
+  const SeedFile finding = *FindingOf(outcome, {}, "0.1.0");
+  EXPECT_GE(5 * finding.rate().violated(), finding.rate().runs());
+  EXPECT_EQ(finding.expected().monitor(), outcome.monitor);
+  EXPECT_EQ(core::ToHex(Rerun(finding).digest), finding.expected().digest());
 }
 
 // A cause that fails only under its own seed would disappear with the next code change.

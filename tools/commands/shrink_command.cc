@@ -61,7 +61,11 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
     return absl::IsFailedPrecondition(outcome.status()) ? kUnexpected : code;
   }
   outcome->last.file.set_shrunk(Steps(*outcome));
-  const absl::StatusOr<SeedFile> recorded = FindingOf(*outcome, how, Version());
+  absl::StatusOr<SeedFile> recorded = FindingOf(*outcome, how, Version());
+  // A small budget measures no rate, but an unchanged run still has its old one.
+  if (recorded.ok() && !recorded->has_rate() && file->has_rate() &&
+      recorded->expected().digest() == file->expected().digest())
+    *recorded->mutable_rate() = file->rate();
   const absl::Status saved = recorded.ok() ? scenarios::SaveSeedFile(output, *recorded) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
   *outcome->last.file.mutable_rate() = recorded->rate();

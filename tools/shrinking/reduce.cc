@@ -87,6 +87,9 @@ void AddSettings(Message& message, const std::string& prefix, std::vector<Settin
   for (const FieldDescriptor* field : fields) {
     const std::string path = absl::StrCat(prefix, field->name());
     if (field->is_repeated() || IsFixed(path)) continue;
+    // The default is harsher, and could keep the file failing after the fix.
+    if (path == "cluster.kernel.tcp_splits" && core::ParsePartsPerBillion(ValueOf(message, *field)).value_or(1) == 0)
+      continue;
     // Without it, a violation after a trial's last event could replace the backstop's.
     if (path == "run.until" && invariants::HasTraits(ValueOf(message, *field), invariants::kBackstop)) continue;
     if (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) {

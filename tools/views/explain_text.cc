@@ -306,6 +306,8 @@ std::string LoadText(const scenarios::SeedFile& file, const std::string& indent)
   std::vector<std::string> parts;
   if (file.has_requests() && !file.scenario().has_traces())
     parts.push_back(Count(file.requests().request_size(), "request") + " before the run settles");
+  if (const std::uint32_t clients = file.scenario().workload().clients(); clients > 0 && !file.has_requests())
+    parts.push_back("generated requests of " + Count(clients, "client"));
   if (file.input_size() > 0) parts.push_back(Count(file.input_size(), "recorded export"));
   if (traces.has_generated()) parts.push_back("generated { " + OnOneLine(traces.generated()) + " }");
   if (parts.empty() && traces.tiers().empty()) return "";
@@ -319,7 +321,10 @@ std::string LoadText(const scenarios::SeedFile& file, const std::string& indent)
 
 std::string Steps(const ShrinkOutcome& outcome) {
   const SeedFileSize from = scenarios::SizeOf(outcome.first.file), to = scenarios::SizeOf(outcome.last.file);
-  return Arrow(from.windows, to.windows, "fault", "faults") + Arrow(from.requests, to.requests, "request", "requests") +
+  const bool is_generated = from.requests > 0 && to.clients > 0 && !outcome.last.file.has_requests();
+  return Arrow(from.windows, to.windows, "fault", "faults") +
+         (is_generated ? Grouped(from.requests) + " -> generated requests, "
+                       : Arrow(from.requests, to.requests, "request", "requests")) +
          Arrow(from.nodes, to.nodes, "node", "nodes") + Arrow(from.settings, to.settings, "setting", "settings") +
          Grouped(outcome.first.events) + " -> " + Grouped(outcome.last.events) + " events";
 }

@@ -1,6 +1,6 @@
 // Likely scripts: versions of a small script that may fail under more seeds.
 //
-// The seed decides who leads, how long a start takes, and what a disk loses. These versions depend less on that: their
+// The seed decides the leader, the length of a start, and a disk's losses. These versions depend less on that: their
 // faults follow actions and roles, their steps are further apart, and their requests reach every node.
 #pragma once
 

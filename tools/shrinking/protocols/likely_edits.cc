@@ -230,6 +230,7 @@ void LikelyEdits::Edit(scenarios::SeedFile& file, scenarios::Dice& dice) const {
   const bool is_sized =
       !file.scenario().traces().tiers().empty() || invariants::HasTraits(monitor, invariants::kOfLosses);
   if (is_sized && likely::IsHarsher(edited, original)) return;
+  if (likely::DependsOnPace(monitor) && likely::StormOf(edited) > likely::StormOf(original)) return;
   // A longer storm may need more time to settle.
   const bool was_reduced = edited.scenario().run().settle() != original.scenario().run().settle() &&
                            edited.scenario().run().settle() != scenarios::kSettleUntilDone;

@@ -1,4 +1,4 @@
-// Rate search: makes a small seed file fail under many seeds, and then removes what that rate does not need.
+// Rate search: makes a small seed file fail under many seeds, and then removes the needless parts.
 //
 // Any change of the code redraws a run's luck. A file that fails under one seed in a thousand then looks fixed. So this
 // search climbs: it tries a random edit (likely_edits.h) under fresh seeds, and keeps it if the share of violated runs

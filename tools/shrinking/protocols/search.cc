@@ -22,8 +22,8 @@ using Versions = std::vector<SeedFile>;
 
 // With `more_if_large`, a run of more events than a small one gets a multiple of the budget, and so does a rare one.
 constexpr std::uint64_t kSmallRun = 60, kTimesIfLarge = 5;
-// This search leaves the rest of the budget to the rate search.
-constexpr std::uint64_t kPercentForSize = 50;
+// This search leaves the rest of the budget to the rate search, which a small budget would not help.
+constexpr std::uint64_t kPercentForSize = 50, kLeastForSize = 500'000;
 // A small run is final once 1/kPartInVain of the budget, and at least kLeastInVain events, have not improved it.
 constexpr std::uint64_t kPartInVain = 3, kLeastInVain = 1'500'000;
 // A run is a local minimum if its cost has not fallen by 1/kLeastHeadway in the latter half of a descent.
@@ -179,7 +179,7 @@ class Search {
 
   [[nodiscard]] std::uint64_t Budget() const {
     if (options_.more_if_large && outcome_.last.events <= kSmallRun) return options_.max_events;
-    return WholeBudget() / 100 * kPercentForSize;
+    return std::max(WholeBudget() / 100 * kPercentForSize, std::min(WholeBudget(), kLeastForSize));
   }
   [[nodiscard]] std::uint64_t WholeBudget() const {
     return options_.max_events * (options_.more_if_large ? kTimesIfLarge : 1);
