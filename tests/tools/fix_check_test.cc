@@ -81,6 +81,14 @@ TEST_F(CheckOfFix, AClusterThatServesNobodyIsNotFixed) {
   EXPECT_THAT(Replay(2, useless, "--expect holds --max-events 100000"), HasSubstr("UNDECIDED"));
 }
 
+TEST_F(CheckOfFix, TradingOneViolationForAnotherIsNoFix) {
+  SeedFile traded = WithRate(SmallCause(), 50, 100);
+  traded.mutable_expected()->set_monitor("election-safety");
+  traded.mutable_windows(0)->set_when("EntryApplied #2");
+  while (Recorded(traded, "")->expected().verdict() == "violated") traded.set_seed(traded.seed() + "1");
+  EXPECT_THAT(Replay(2, traded), ContainsRegex("UNDECIDED .* another invariant is violated in"));
+}
+
 TEST_F(CheckOfFix, AFaultWhoseTriggerNowComesTooLateGetsALongerStorm) {
   SeedFile late = SmallCause();
   late.mutable_windows(0)->set_when("EntryApplied #2");

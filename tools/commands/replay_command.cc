@@ -101,16 +101,19 @@ void Compare(Replayed& replayed) {
   }
 }
 
-void FoundElsewhere(std::uint64_t seed, const std::string& where, Replayed& replayed) {
-  replayed.elsewhere = seed;
+void FoundElsewhere(const FixCheck::Sighting& found, const std::string& where, Replayed& replayed) {
+  replayed.elsewhere = found.seed;
   replayed.outcome = Outcome::kDiverged;
-  replayed.explanation = "violated " + replayed.expected.monitor + " as recorded, by another path: " + where;
+  const std::string& recorded = replayed.expected.monitor;
+  replayed.explanation = "violated " + found.monitor +
+                         (found.monitor == recorded ? " as recorded" : ", a wrong read like the recorded " + recorded) +
+                         ", by another path: " + where;
 }
 
 void Conclude(const FixCheck& check, const scenarios::LoadedSeed& seed, Replayed& replayed) {
   replayed.fix = check;
   if (check.result == FixCheck::Result::kRecurs)
-    return FoundElsewhere(check.violation->seed, FixText(check, seed), replayed);
+    return FoundElsewhere(*check.violation, FixText(check, seed), replayed);
   const bool is_unchanged = ProgramsAreUnchanged(seed.platform, replayed.platform);
   const bool is_fixed = check.result == FixCheck::Result::kFixed && !is_unchanged;
   replayed.outcome = is_fixed ? Outcome::kFixed : Outcome::kUndecided;
@@ -374,7 +377,8 @@ absl::Status ReplaySession::TryOtherSeeds(const Experiment& experiment, const sc
   // This run alone keeps the file from passing.
   if ((report.violation && report.known_gap.empty()) || !report.cut_short.empty()) {
     if (const auto other = NearbyViolatingSeed(experiment, seed.seed, monitor, &StopRequested()))
-      FoundElsewhere(*other, "seed " + std::to_string(*other) + " instead of " + std::to_string(seed.seed), replayed);
+      FoundElsewhere({*other, monitor}, "seed " + std::to_string(*other) + " instead of " + std::to_string(seed.seed),
+                     replayed);
     return absl::OkStatus();
   }
   const absl::StatusOr<FixCheck> check =

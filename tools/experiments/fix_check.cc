@@ -1,8 +1,10 @@
 #include "tools/experiments/fix_check.h"
 
 #include <algorithm>
+#include <array>
 #include <chrono>
 #include <utility>
+#include <vector>
 
 #include "invariants/traits.h"
 #include "tools/experiments/nearby_seeds.h"
@@ -15,8 +17,11 @@ namespace {
 
 // The check ends as untested once it has tried this many seeds for each one that has counted.
 constexpr std::uint64_t kSeedsOfACountedRun = 20;
+// A change after which one seed in this many violates another invariant has traded one failure for another.
+constexpr std::uint64_t kSeedsOfAnotherViolation = 10;
+constexpr std::array kMoreStorm{std::chrono::seconds(3), std::chrono::seconds(30)};
 
-// Only the recorded invariant must be decided. No run is excused as one of many.
+// The violation is no longer expected, and no run is excused as one of many.
 Experiment Judging(Experiment experiment, const std::string& monitor) {
   sim::Plan& plan = experiment.scenario.plan;
   if (plan.violates == monitor && invariants::HasTraits(monitor, invariants::kBackstop)) plan.until = monitor;
@@ -25,13 +30,12 @@ Experiment Judging(Experiment experiment, const std::string& monitor) {
   return experiment;
 }
 
-Experiment Extended(Experiment experiment) {
-  constexpr std::chrono::seconds kMoreStorm{3};
+Experiment Extended(Experiment experiment, core::Duration more) {
   sim::Plan& plan = experiment.scenario.plan;
   for (sim::FaultWindow& window : *plan.windows) {
     if (!window.when) window.end = std::max(window.begin, std::min(window.end, plan.storm));
   }
-  plan.storm += kMoreStorm;
+  plan.storm += more;
   plan.workload.sent.reset();
   plan.settles_until_done = true;
   return experiment;
@@ -53,34 +57,42 @@ struct Trial {
   bool recurs = false;
   std::optional<FixCheck::Sighting> violation{};
   std::string doubt{};
+  bool misses_trigger = false;
 };
 
 class Checker {
  public:
   Checker(const Experiment& experiment, std::string monitor, const RunBudget& budget)
-      : monitor_(std::move(monitor)),
-        budget_(budget),
-        saved_(Judging(experiment, monitor_)),
-        extended_(Extended(saved_)) {}
+      : monitor_(std::move(monitor)), budget_(budget), forms_{Judging(experiment, monitor_)} {
+    for (const std::chrono::seconds more : kMoreStorm) forms_.push_back(Extended(forms_.front(), more));
+  }
 
   [[nodiscard]] Trial Try(std::uint64_t seed) const {
-    const absl::StatusOr<sim::Report> report = Run(saved_, PlainRequest(seed, budget_));
-    Trial trial = TrialOf(report);
-    if (!report.ok() || trial.violation || !report->cut_short.empty()) return trial;
-    if (trial.doubt.empty() && !MissesTrigger(*report)) return trial;
-    Trial longer = TrialOf(Run(extended_, PlainRequest(seed, budget_)));
-    longer.cost += trial.cost;
-    if (longer.violation) longer.violation->extended_storm = extended_.scenario.plan.storm;
-    // Any pipeline loses spans under enough load.
-    longer.recurs = longer.recurs && !invariants::HasTraits(monitor_, invariants::kOfLosses);
-    return longer;
+    Trial trial;
+    for (const Experiment& form : forms_) {
+      const absl::StatusOr<sim::Report> report = Run(form, PlainRequest(seed, budget_));
+      const std::uint64_t before = trial.cost;
+      trial = TrialOf(report);
+      trial.cost += before;
+      const bool is_extended = &form != &forms_.front();
+      if (trial.violation && is_extended) trial.violation->extended_storm = form.scenario.plan.storm;
+      if (!report.ok() || report->violation || !report->cut_short.empty()) break;
+      trial.misses_trigger = MissesTrigger(*report);
+      // Only a trigger is worth the longest storm. A fix may remove its event, so that run counts even without it.
+      if (is_extended ? !trial.doubt.empty() || !trial.misses_trigger : trial.doubt.empty() && !trial.misses_trigger)
+        break;
+    }
+    return trial;
   }
 
   // A violation by programs must repeat before it is reported.
   [[nodiscard]] absl::Status Confirm(const FixCheck::Sighting& found) const {
     RunRequest request = PlainRequest(found.seed, budget_);
     request.extras.confirms = true;
-    return Run(found.extended_storm ? extended_ : saved_, request).status();
+    const auto has_its_storm = [&](const Experiment& form) {
+      return !found.extended_storm || form.scenario.plan.storm == found.extended_storm;
+    };
+    return Run(*std::ranges::find_if(forms_, has_its_storm), request).status();
   }
 
  private:
@@ -90,13 +102,14 @@ class Checker {
       return {.cost = kEventsToBegin, .doubt = error.substr(0, error.find('\n'))};
     }
     Trial trial{.cost = CostOf(*report), .recurs = Recurs(*report, monitor_), .doubt = WhyUntested(*report, monitor_)};
-    if (report->violation) trial.violation = {report->seed, report->violation->monitor};
+    if (report->violation && (trial.recurs || report->known_gap.empty()))
+      trial.violation = {report->seed, report->violation->monitor};
     return trial;
   }
 
   // The windows of a recurring trigger replace one another, so a run need not have them all.
   [[nodiscard]] bool MissesTrigger(const sim::Report& report) const {
-    return std::ranges::any_of(*saved_.scenario.plan.windows, [&](const sim::FaultWindow& window) {
+    return std::ranges::any_of(*forms_.front().scenario.plan.windows, [&](const sim::FaultWindow& window) {
       return window.when && std::ranges::none_of(report.windows, [&](const sim::FaultWindow& begun) {
                return begun.when && begun.fault == window.fault;
              });
@@ -105,7 +118,7 @@ class Checker {
 
   const std::string monitor_;
   const RunBudget& budget_;
-  const Experiment saved_, extended_;
+  std::vector<Experiment> forms_;  // as saved, and then ever more extended
 };
 
 }  // namespace
@@ -121,6 +134,8 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
       [&](fix_check::Trial trial) {
         ++check.seeds;
         check.spent += trial.cost;
+        check.violated += trial.violation ? 1 : 0;
+        check.untriggered += trial.misses_trigger && trial.doubt.empty() ? 1 : 0;
         if (trial.recurs || !check.violation) check.violation = std::move(trial.violation);
         if (trial.recurs) {
           check.result = Result::kRecurs;
@@ -136,6 +151,10 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         return check.spent < budget.events &&
                (check.result == Result::kOutOfBudget || AreFewNearbySeeds(experiment, check.seeds, check.spent));
       });
+  // A file without a rate may be a released one, which has always passed beside other bugs.
+  if (check.result == Result::kFixed && seed.rate.runs() > 0 &&
+      check.violated * fix_check::kSeedsOfAnotherViolation >= check.seeds)
+    check.result = Result::kOtherViolations;
   if (check.result != Result::kRecurs) return check;
   if (absl::Status confirmed = checker.Confirm(*check.violation); !confirmed.ok()) return confirmed;
   return check;

@@ -16,7 +16,7 @@
 namespace tools {
 
 struct FixCheck {
-  enum class Result : std::uint8_t { kFixed, kRecurs, kOutOfBudget, kUntested };
+  enum class Result : std::uint8_t { kFixed, kRecurs, kOutOfBudget, kUntested, kOtherViolations };
   struct Sighting {
     std::uint64_t seed = 0;
     std::string monitor;
@@ -26,8 +26,10 @@ struct FixCheck {
   Result result = Result::kOutOfBudget;
   std::uint64_t needed = 0;  // runs that hold
   std::uint64_t held = 0;
-  std::uint64_t seeds = 0;  // that were tried
-  std::uint64_t spent = 0;  // of the budget
+  std::uint64_t untriggered = 0;  // of those: a fault never began
+  std::uint64_t violated = 0;     // known gaps do not count
+  std::uint64_t seeds = 0;        // that were tried
+  std::uint64_t spent = 0;        // of the budget
   // The recorded violation with kRecurs. Otherwise the first other one, whose run does not count.
   std::optional<Sighting> violation{};
   std::string doubt{};  // why the first run that did not count fell short

@@ -18,12 +18,10 @@ constexpr std::array kSystemFolders{"/lib/", "/lib64/", "/usr/lib/", "/usr/lib64
 constexpr std::array kFoldersOfRuntimes{"/lib/python", "/lib64/python", "/etc/python",   "/lib/jvm/",
                                         "/share/perl", "/lib/ruby/",    "/share/nodejs/"};
 // These are surroundings wherever they are installed. A name ends before its version or extension.
-constexpr std::array<std::string_view, 43> kCommonNames{
-    "awk",   "basename", "bash",    "busybox",   "cat",       "chmod",    "cp",     "curl", "cut",
-    "dash",  "date",     "dirname", "env",       "gawk",      "grep",     "head",   "java", "ld-linux-x",
-    "libc",  "libgcc_s", "libm",    "libpython", "libstdc++", "ln",       "locale", "ls",   "mawk",
-    "mkdir", "mv",       "node",    "perl",      "python",    "readlink", "rm",     "ruby", "sed",
-    "sh",    "sleep",    "sync",    "tail",      "touch",     "tr",       "uname"};
+constexpr const char* kCommonNames =
+    " awk basename bash busybox cat chmod cp curl cut dash date dd dirname env expr find gawk grep head hostname id"
+    " java ld-linux-x libc libgcc_s libm libpython libstdc++ ln locale ls mawk mkdir mktemp mv node od perl python"
+    " readlink rm ruby sed seq sh sleep sort stat sync tail tee timeout touch tr uname wc xargs ";
 
 bool IsBesideScenario(const std::string& path) {
   return path.starts_with(std::string(sim::programs::kScenarioFolder) + "/");
@@ -41,7 +39,8 @@ bool IsOfProgram(const LoadedFile& file, const scenarios::Platform& platform) {
   if (std::ranges::any_of(kFoldersOfRuntimes, [&](const char* folder) { return absl::StrContains(path, folder); }))
     return false;
   const bool is_installed = is_library || path.ends_with("bin/" + name);
-  return !is_installed || std::ranges::count(kCommonNames, name.substr(0, name.find_first_of(".0123456789"))) == 0;
+  return !is_installed ||
+         !absl::StrContains(kCommonNames, " " + name.substr(0, name.find_first_of(".0123456789")) + " ");
 }
 
 std::string RealPathOf(const std::string& path, const scenarios::Platform& platform) {
@@ -79,8 +78,13 @@ bool ProgramsAreUnchanged(const scenarios::Platform& recorded, const scenarios::
     return false;
   // A run that takes another course may load more files, or fewer. If it does both, one may have replaced another.
   const auto gone = program_changes::OnlyIn(recorded, now);
-  if (gone.empty()) return true;
-  return program_changes::OnlyIn(now, recorded).empty() && std::ranges::all_of(gone, [&](const auto& file) {
+  const auto added = program_changes::OnlyIn(now, recorded);
+  // A fix may also be a new file of settings.
+  if (gone.empty()) {
+    return recorded.configuration().empty() ||
+           std::ranges::none_of(added, program_changes::IsBesideScenario, &program_changes::LoadedFile::path);
+  }
+  return added.empty() && std::ranges::all_of(gone, [&](const auto& file) {
            return scenarios::HashOfFile(program_changes::RealPathOf(file.path(), now)) == file.hash();
          });
 }

@@ -46,8 +46,10 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
   std::string text;
   switch (check.result) {
     case FixCheck::Result::kRecurs:
-      text = fix_text::Where(*check.violation, seed);
-      return check.violation->monitor == seed.expected.monitor ? text : text + ", as " + check.violation->monitor;
+      return fix_text::Where(*check.violation, seed);
+    case FixCheck::Result::kOtherViolations:
+      text = "the recorded violation is gone";
+      break;
     case FixCheck::Result::kFixed:
       text = absl::StrCat(Grouped(check.held), " runs with other seeds hold, which rules out rates of ",
                           fix_text::Percent(ShareRuledOutBy(check.held)), " or more with 99 % confidence (",
@@ -63,9 +65,14 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
                           " runs with other seeds tested nothing: ", check.doubt);
       break;
   }
-  if (check.violation)
-    absl::StrAppend(&text, "; ", check.violation->monitor, " is violated with ",
-                    fix_text::Where(*check.violation, seed));
+  if (check.result == FixCheck::Result::kOutOfBudget && 2 * check.held < check.seeds)
+    absl::StrAppend(&text, "; that may not help, since most runs tested nothing: ", check.doubt);
+  if (check.untriggered > 0)
+    absl::StrAppend(&text, "; a fault's trigger never fired in ", Grouped(check.untriggered), " of the runs");
+  if (check.violation) {
+    absl::StrAppend(&text, "; another invariant is violated in ", Grouped(check.violated), " of ", Grouped(check.seeds),
+                    " runs, first ", check.violation->monitor, " with ", fix_text::Where(*check.violation, seed));
+  }
   return text;
 }
 

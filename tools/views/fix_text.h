@@ -7,7 +7,7 @@
 
 namespace tools {
 
-// For kRecurs, the run that has the violation. Otherwise the runs that held, and what they rule out or lack.
+// For kRecurs, the run that has the violation. Otherwise the runs that held, and their meaning.
 std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed);
 
 }  // namespace tools

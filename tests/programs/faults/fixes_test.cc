@@ -51,6 +51,8 @@ TEST_F(FixOfPrograms, ALogLineFixesNothingAndNeitherDoesRefusingToWork) {
   Record();
   Build("a", "early_reply", "echo starting");
   EXPECT_THAT(Replay(1, "a"), HasSubstr("DIVERGED"));
+  Build("a", "early_reply", "sleep 4");
+  EXPECT_THAT(Replay(1, "a"), HasSubstr("DIVERGED"));
   Build("a", "refuses write 0");
   EXPECT_NE(Faultline("replay --allow-programs --expect holds --max-events 500000 a/tests/seeds").code, 0);
 }
@@ -59,8 +61,12 @@ TEST_F(FixOfPrograms, ASecondCheckoutNeverRunsTheFirstOnesProgram) {
   Write("a/.git", "");
   Record();
   ExpectEachCheckoutToRunItsOwnServer();
-  fs::remove(Path("b/sim/server"));
+  fs::rename(Path("b/sim/server"), Path("b/server"));
   EXPECT_THAT(Replay(3, "b"), ContainsRegex("no such program: .*/b/sim/server"));
+  Write("unrelated/.git", "");
+  Write("unrelated/notes.txt", "");
+  Write("unrelated/tests/seeds/y.seed", Read("a/tests/seeds/x.seed"));
+  EXPECT_THAT(Replay(0, "unrelated"), ContainsRegex("programs .*/a/sim/server"));
 }
 
 TEST_F(FixOfPrograms, ACopyWithoutARepositoryIsACheckoutToo) {
@@ -81,6 +87,7 @@ TEST_F(FixOfPrograms, AFixOfACopiedFileTakesEffect) {
 TEST_F(FixOfPrograms, AViolationThatVanishesWithoutAChangeOfTheProgramsIsUndecided) {
   Record();
   const std::string file = "a/tests/seeds/x.seed";
+  EXPECT_THAT(Read(file), HasSubstr("tcp_splits"));  // the guest needs it, also after its fix
   Write(file, absl::StrReplaceAll(Read(file), {{"\"synced\"", "\"all\""}, {"libc.so", "libc.so.5"}}));
   EXPECT_THAT(Replay(2, "a"), AllOf(HasSubstr("UNDECIDED"), HasSubstr("the programs are unchanged")));
 }
