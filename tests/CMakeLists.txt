@@ -168,7 +168,9 @@ add_test(NAME embedding COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/embeddin
 set_tests_properties(embedding PROPERTIES LABELS slow)
 
 # Regression tests: the seed files of fixed bugs.
-add_test(NAME seeds COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds --expect holds --progress never)
+add_test(NAME seeds COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/seeds/quick.sh ${FAULTLINE_PROGRAM})
+add_test(NAME seeds.measured COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR}/seeds --expect holds --progress never)
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)
+set_tests_properties(seeds.measured PROPERTIES TIMEOUT 1800 LABELS searches)
 
 add_subdirectory(suites)

@@ -89,6 +89,14 @@ TEST_F(CheckOfFix, TradingOneViolationForAnotherIsNoFix) {
   EXPECT_THAT(Replay(2, traded), ContainsRegex("UNDECIDED .* another invariant is violated in"));
 }
 
+TEST_F(CheckOfFix, ASlowerElectionFixesNothing) {
+  SeedFile slower = WithRate(SmallCause(), 10, 100);
+  auto& timeout = *slower.mutable_scenario()->mutable_cluster()->add_config();
+  timeout.set_key("election_timeout");
+  timeout.set_value("400ms..600ms");
+  EXPECT_THAT(Replay(1, slower), ContainsRegex("DIVERGED .*ms later"));
+}
+
 TEST_F(CheckOfFix, AFaultWhoseTriggerNowComesTooLateGetsALongerStorm) {
   SeedFile late = SmallCause();
   late.mutable_windows(0)->set_when("EntryApplied #2");

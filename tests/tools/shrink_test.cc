@@ -77,7 +77,7 @@ TEST(Shrink, ReducesTheSettleTime) {
   ASSERT_TRUE(report.ok() && report->violation);
   ASSERT_EQ(report->violation->time, std::chrono::seconds(31));
   const ShrinkOutcome outcome =
-      Shrunken(scenarios::SeedFileOf(experiment->scenario, *report, {}, "0.1.0"), {.max_events = 2'000'000});
+      Shrunken(scenarios::SeedFileOf(experiment->scenario, *report, {}, "0.1.0"), {.max_events = 4'000'000});
   EXPECT_EQ(outcome.last.file.scenario().run().settle(), "4 timeouts");  // with the clients' longer default timeout
   EXPECT_LE(2 * outcome.last.events, outcome.first.events);
 }

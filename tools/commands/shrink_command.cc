@@ -6,6 +6,7 @@
 #include "scenarios/format/seed_summary.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/experiments/recurrence.h"
 #include "tools/shrinking/finding.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
@@ -66,6 +67,16 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
   if (recorded.ok() && !recorded->has_rate() && file->has_rate() &&
       recorded->expected().digest() == file->expected().digest())
     *recorded->mutable_rate() = file->rate();
+  // Shrinking a result again must not make it worse.
+  if (recorded.ok() && !file->shrunk().empty() && ShareOf(recorded->rate()) < ShareOf(file->rate()) &&
+      file->has_rate() && outcome->last.events == outcome->first.events &&
+      recorded->windows_size() >= file->windows_size()) {
+    const absl::StatusOr<SeedFile> again = Recorded(*file, Version());
+    if (again.ok() && again->expected().digest() == file->expected().digest()) {
+      recorded = *file;
+      outcome->first.file = outcome->last.file = *file;
+    }
+  }
   const absl::Status saved = recorded.ok() ? scenarios::SaveSeedFile(output, *recorded) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
   *outcome->last.file.mutable_rate() = recorded->rate();

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "invariants/traits.h"
+#include "sim/programs/plan.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
@@ -19,6 +20,7 @@ namespace {
 constexpr std::uint64_t kSeedsOfACountedRun = 20;
 // A change after which one seed in this many violates another invariant has traded one failure for another.
 constexpr std::uint64_t kSeedsOfAnotherViolation = 10;
+constexpr std::chrono::seconds kUsualSettle{10};
 constexpr std::array kMoreStorm{std::chrono::seconds(3), std::chrono::seconds(30)};
 
 // The violation is no longer expected, and no run is excused as one of many.
@@ -37,13 +39,29 @@ Experiment Extended(Experiment experiment, core::Duration more) {
   }
   plan.storm += more;
   plan.workload.sent.reset();
+  plan.settle = std::max<core::Duration>(plan.settle, kUsualSettle);
   plan.settles_until_done = true;
   return experiment;
 }
 
+// A slower timer, such as that of the first election, moves a bug away from faults and requests at fixed times.
+Experiment Delayed(Experiment experiment, core::Duration by) {
+  sim::Plan& plan = experiment.scenario.plan;
+  for (sim::FaultWindow& window : *plan.windows) sim::programs::Shift(window, by);
+  for (std::size_t i = 0; plan.workload.sent && i < plan.workload.sent->size(); ++i) (*plan.workload.sent)[i].at += by;
+  plan.storm += by;
+  return experiment;
+}
+
+// Short delays are as common as long ones: 1 to 15 times 5, 10, 20, 40 or 80 ms.
+core::Duration DelayOf(std::uint64_t seed) {
+  constexpr std::uint64_t kSteps = 15, kScales = 5;
+  return std::chrono::milliseconds(5 << seed % kScales) * static_cast<int>(1 + seed / kScales % kSteps);
+}
+
 // Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop.
 std::string WhyUntested(const sim::Report& report, const std::string& monitor) {
-  if (report.violation) return "another invariant is violated";
+  if (report.violation) return "a violation ended the run";
   if (const sim::Shortfall* whole = ShortfallOf(report, "")) return whole->text;
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
   if (own == report.monitors.end()) return report.as_expected ? "" : monitor + ": not applicable";
@@ -76,6 +94,10 @@ class Checker {
       trial.cost += before;
       const bool is_extended = &form != &forms_.front();
       if (trial.violation && is_extended) trial.violation->extended_storm = form.scenario.plan.storm;
+      // The shrinker may have left too little time to settle for the other invariants.
+      if (!is_extended && trial.violation && !trial.recurs &&
+          invariants::HasTraits(trial.violation->monitor, invariants::kOfHealedCore))
+        continue;
       if (!report.ok() || report->violation || !report->cut_short.empty()) break;
       trial.misses_trigger = MissesTrigger(*report);
       // Only a trigger is worth the longest storm. A fix may remove its event, so that run counts even without it.
@@ -85,6 +107,24 @@ class Checker {
     return trial;
   }
 
+  // These runs can only refute a fix. They get a quarter of the allowance for cheap runs.
+  void TryDelays(std::uint64_t seed, FixCheck& check) const {
+    constexpr std::uint64_t kPart = 4;
+    std::uint64_t runs = 0, cost = 0;
+    const auto run = [&](std::uint64_t other) {
+      return TrialOf(Run(Delayed(forms_.front(), DelayOf(other)), PlainRequest(other, budget_)));
+    };
+    RunFollowingSeeds(seed, budget_, run, [&](Trial trial) {
+      cost += trial.cost;
+      if (!trial.recurs || !trial.violation)
+        return check.spent + cost < budget_.events && AreFewNearbySeeds(forms_.front(), kPart * ++runs, kPart * cost);
+      trial.violation->delay = DelayOf(trial.violation->seed);
+      check.violation = std::move(trial.violation);
+      check.result = FixCheck::Result::kRecurs;
+      return false;
+    });
+  }
+
   // A violation by programs must repeat before it is reported.
   [[nodiscard]] absl::Status Confirm(const FixCheck::Sighting& found) const {
     RunRequest request = PlainRequest(found.seed, budget_);
@@ -92,7 +132,7 @@ class Checker {
     const auto has_its_storm = [&](const Experiment& form) {
       return !found.extended_storm || form.scenario.plan.storm == found.extended_storm;
     };
-    return Run(*std::ranges::find_if(forms_, has_its_storm), request).status();
+    return Run(Delayed(*std::ranges::find_if(forms_, has_its_storm), found.delay), request).status();
   }
 
  private:
@@ -155,6 +195,7 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
   if (check.result == Result::kFixed && seed.rate.runs() > 0 &&
       check.violated * fix_check::kSeedsOfAnotherViolation >= check.seeds)
     check.result = Result::kOtherViolations;
+  if (check.result == Result::kFixed && seed.rate.runs() > 0) checker.TryDelays(seed.seed, check);
   if (check.result != Result::kRecurs) return check;
   if (absl::Status confirmed = checker.Confirm(*check.violation); !confirmed.ok()) return confirmed;
   return check;

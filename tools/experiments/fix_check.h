@@ -21,6 +21,7 @@ struct FixCheck {
     std::uint64_t seed = 0;
     std::string monitor;
     std::optional<core::Duration> extended_storm{};  // set if the run had the extended form
+    core::Duration delay{};                          // of the faults, the requests and the storm's end
   };
 
   Result result = Result::kOutOfBudget;

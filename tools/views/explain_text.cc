@@ -126,7 +126,10 @@ std::string OmissionsText(const Explanation& explanation, std::size_t shown) {
 }
 
 // "holding: n0 n1; resource: n2". Nodes that are merely up are left out.
-std::string NodeStatesText(const std::vector<std::string>& states) {
+std::string NodeStatesText(const Explanation& explanation) {
+  const std::vector<std::string>& states = explanation.states;
+  const std::optional<sim::Violation>& violation = explanation.report.violation;
+  const char* const label = violation && violation->details.cause_at ? "at last step  " : "at that time  ";
   constexpr std::size_t kMostNamed = 9;
   std::map<std::string, std::vector<std::size_t>> nodes_in;
   for (std::size_t node = 0; node < states.size(); ++node) {
@@ -134,7 +137,7 @@ std::string NodeStatesText(const std::vector<std::string>& states) {
   }
   std::string text;
   for (const auto& [state, nodes] : nodes_in) {
-    text += (text.empty() ? "at that time  " : "; ") + Readable(state) + ":";
+    text += (text.empty() ? label : "; ") + Readable(state) + ":";
     for (std::size_t i = 0; i < std::min(nodes.size(), kMostNamed); ++i) text += " n" + std::to_string(nodes[i]);
     if (nodes.size() > kMostNamed) text += " and " + Grouped(nodes.size() - kMostNamed) + " more";
   }
@@ -432,7 +435,7 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
                    " events are in its causal past, ", Grouped(shown.size()), " of them are shown\n  event  time\n");
   const std::vector<std::string>& names = explanation.report.node_names;
   for (const Step* step : shown) text += StepText(*step, explanation, whole, style);
-  text += ViolationIfAny(explanation, style) + WithNodeNames(NodeStatesText(explanation.states), names) +
+  text += ViolationIfAny(explanation, style) + WithNodeNames(NodeStatesText(explanation), names) +
           OmissionsText(explanation, shown.size());
   if (explanation.seen) text += "as seen by its clients\n" + CounterexampleText(explanation.history, *explanation.seen);
   return text + WithNodeNames(BeliefsText(explanation, whole), names) + OddsText(explanation);
