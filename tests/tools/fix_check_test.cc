@@ -84,8 +84,9 @@ TEST_F(CheckOfFix, AClusterThatServesNobodyIsNotFixed) {
 TEST_F(CheckOfFix, TradingOneViolationForAnotherIsNoFix) {
   SeedFile traded = WithRate(SmallCause(), 50, 100);
   traded.mutable_expected()->set_monitor("election-safety");
-  traded.mutable_windows(0)->set_when("EntryApplied #2");
-  while (Recorded(traded, "")->expected().verdict() == "violated") traded.set_seed(traded.seed() + "1");
+  traded.mutable_windows(0)->set_when("EntryApplied #2 +3ms");
+  for (int seed = 1; seed < 100 && Recorded(traded, "")->expected().verdict() == "violated"; ++seed)
+    traded.set_seed(std::to_string(seed));
   EXPECT_THAT(Replay(2, traded), ContainsRegex("UNDECIDED .* another invariant is violated in"));
 }
 

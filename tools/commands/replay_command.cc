@@ -374,8 +374,11 @@ absl::Status ReplaySession::TryOtherSeeds(const Experiment& experiment, const sc
   const sim::Report& report = replayed.report;
   const std::string& monitor = replayed.expected.monitor;
   if (monitor.empty() || replayed.violated_as_recorded()) return absl::OkStatus();
-  // This run alone keeps the file from passing.
-  if ((report.violation && report.known_gap.empty()) || !report.cut_short.empty()) {
+  // The very same run is only judged differently, so the nodes have not fixed anything.
+  const bool is_rejudged =
+      report.outcome == sim::Outcome::kInconclusive && core::ToHex(report.digest) == replayed.expected.digest;
+  // In these cases, this run alone keeps the file from passing.
+  if (is_rejudged || (report.violation && report.known_gap.empty()) || !report.cut_short.empty()) {
     if (const auto other = NearbyViolatingSeed(experiment, seed.seed, monitor, &StopRequested()))
       FoundElsewhere({*other, monitor}, "seed " + std::to_string(*other) + " instead of " + std::to_string(seed.seed),
                      replayed);
