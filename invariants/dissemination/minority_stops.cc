@@ -77,9 +77,9 @@ struct MinorityStops {
     Member& member = members[writer];
     member.excused_until = since.value_or(now) + within;
     if (now <= member.excused_until) return Ruling::Fine();
-    return Ruling::Broken(writer, " accepted a write in view ", member.installed.view, " of ",
-                          core::Text(member.installed.members), ", although it had reached only ",
-                          core::Text(SideOf(writer, health)), " for ", now - *since, "; the bound is ", within)
+    return Ruling::Broken(core::Texts(writer, " accepted a write in view ", member.installed.view, " of ",
+                                      member.installed.members, ", although it had reached only ",
+                                      SideOf(writer, health), " for ", now - *since, "; the bound is ", within))
         .With({.nodes = {writer}});
   }
 

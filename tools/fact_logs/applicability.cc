@@ -52,11 +52,11 @@ std::string WhyNotApplicable(const invariants::Invariant& invariant, const invar
   const std::vector<FactTag> tags = monitor.Facts();
   const invariants::Demands demands = monitor.demands();
   if (std::ranges::any_of(tags, IsIn<OfLiveness>)) return "it checks liveness, and logs do not show when faults end";
+  if (std::ranges::count(tags, TagOf<facts::LeasesHold>()) > 0) return "it needs true time";
   if (std::ranges::any_of(tags, IsIn<OfClients>)) return "it needs the facts of clients, which keep no logs";
   // An invariant that holds in any causal order takes the time only to date its violation.
   const bool only_dates = invariant.shipped && (invariant.traits & invariants::kInCausalOrder) != 0;
-  if ((demands.true_time && !only_dates) || std::ranges::count(tags, TagOf<facts::LeasesHold>()) > 0)
-    return "it needs true time";
+  if (demands.true_time && !only_dates) return "it needs true time";
   for (const FactTag tag : tags) {
     if (std::string why = WhyUnknown(tag, std::string(monitor.NameOf(tag)), cluster); !why.empty()) return why;
   }
