@@ -19,7 +19,7 @@ namespace {
 class CollectorEffects {
  public:
   std::string Of(const witness::Step& step) {
-    for (const witness::Step::Claim& claim : step.claims) core::Visit([this](const auto* f) { Note(*f); }, claim);
+    for (const witness::Step::Claim& claim : step.claims) core::Visit([&](const auto* f) { Note(*f); }, claim);
     if (step.claims.empty()) return "";  // as of a node of the cluster
     std::vector<std::string> parts;
     if (step.injected) parts.emplace_back("a fault makes it refuse");

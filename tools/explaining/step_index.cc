@@ -83,7 +83,8 @@ std::vector<std::uint64_t> StepIndex::Behind(Lane node, std::uint64_t event) con
   for (auto step = steps_.lower_bound({node, from}), end = steps_.lower_bound({node, event});
        step != end && events.size() < kMostSteps; ++step)
     events.push_back(step->first.second);
-  std::ranges::stable_partition(events, [&](std::uint64_t step) { return !At(node, step).changes.empty(); });
+  std::stable_partition(events.begin(), events.end(),
+                        [&](std::uint64_t step) { return !At(node, step).changes.empty(); });
   return events;
 }
 
