@@ -40,7 +40,8 @@ RequestDraw ClientGroup::DrawOf(std::uint32_t client, core::Chooser& chooser) {
           .members = members_,
           .electorate = plan_->electorate == 0 ? members_ : plan_->electorate,
           .changes = in_storm() ? mix.changes : Ratio{},
-          .transfers = in_storm() ? mix.transfers : Ratio{}};
+          .transfers = in_storm() ? mix.transfers : Ratio{},
+          .fault_changes = fault_changes_};
 }
 
 bool ClientGroup::Answer(std::uint32_t client, std::uint32_t replica, bool served) {

@@ -49,6 +49,8 @@ class ClientGroup {
   // `sequence` is the low half of the request's. False: the client no longer waits for that request.
   bool TimeOut(std::uint32_t client, std::uint32_t sequence);
 
+  // A fault begins or ends.
+  void NoteFaultChange() { ++fault_changes_; }
   // From now on each client sends until a probe is served. Without a core, none sends.
   void EndStorm(bool has_core) { phase_ = has_core ? Phase::kProbing : Phase::kOver; }
 
@@ -65,6 +67,7 @@ class ClientGroup {
   const Plan* plan_;
   std::uint32_t members_;
   Phase phase_ = Phase::kStorm;
+  std::uint32_t fault_changes_ = 0;
   std::vector<Client> clients_;
   RequestCounts counts_;
   std::optional<std::vector<SentRequest>> sent_;  // only if requested

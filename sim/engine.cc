@@ -464,6 +464,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   ActiveFault& active = windows_[event.slot];
   ReadOwnStates(control);
   BeginFault(*plan_, active, physics_, chooser_);
+  clients_.NoteFaultChange();
   EndCalm(control);
   open_.push_back(event.slot);
   Disturb();
@@ -553,6 +554,7 @@ void Engine::EndCalm(NodeControl& control) {
 
 void Engine::EndWindow(ActiveFault& active) {
   EndFault(active, physics_, chooser_);
+  clients_.NoteFaultChange();
   aftermath_until_ = std::max(aftermath_until_, physics_.now + AftermathOf(active, *plan_, physics_));
   callers_.service.Postpone(physics_.now, aftermath_until_);
 }

@@ -164,6 +164,9 @@ struct WorkloadPlan {
   std::string model{};        // of invariants/workloads; empty: the node type or the program defines the requests
   std::string consistency{};  // that the model checks; empty: its default
   bool roaming = false;       // a served client picks a random node for its next request
+  core::Duration lease{};     // a lock lasts at least this long; 0: not stated
+  // See tools/workloads/promises.h. It is false for a seed file from before 0.3.0, which keeps its course and verdict.
+  bool tests_promises = true;
 };
 
 // A fault as the scenario specifies it. Its windows are drawn from this.
@@ -311,7 +314,7 @@ struct Plan {
     std::uint32_t nodes = 0;
   };
   std::optional<Servers> servers{};  // the nodes that clients ask; unset: all members
-  // Limits on programs; unset or 0: none.
+  // Limits from the scenario's `expect`; unset or 0: none.
   std::optional<Ratio> availability{};
   std::uint32_t max_messages_per_operation = 0;
   std::optional<core::Duration> max_median_spread{}, max_spread{};

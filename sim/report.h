@@ -27,6 +27,9 @@ struct Capture;
 struct ProgramsReport;
 }  // namespace programs
 
+struct Measures;
+struct PromiseCounts;
+
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
 // The explanation for a monitor that was active but made no check.
@@ -58,6 +61,7 @@ struct Shortfall {
   std::string text;
   bool unfinished = false;  // work or a check was left unfinished; false: there was nothing to check
   core::Duration settle_needed{};
+  bool untested = false;  // the faults tested no promise; a campaign counts such a run, and does not fail for it
 };
 
 // The longest period in which a running node stayed behind the others; see lag.h.
@@ -207,7 +211,8 @@ struct RunExtras {
   bool seeks_causes = true;  // control runs test which settings a failure depends on (tools/experiments/hints.h)
   // With `record`: sets the phrase and count of a fact's entry, or returns false if it has no words for that fact.
   bool (*fact_words)(const EntrySource& fact, Entry& entry) = nullptr;
-  bool has_witness = true;  // of collectors (tools/witness/); false: the invariants that need it do not apply
+  bool has_witness = true;    // of collectors (tools/witness/); false: the invariants that need it do not apply
+  bool has_measures = false;  // fill Report::measures
 };
 
 struct Report {
@@ -253,6 +258,8 @@ struct Report {
   std::vector<std::pair<std::uint32_t, FaultWindow>> awaited{};
   std::shared_ptr<programs::ProgramsReport> programs{};  // only if the nodes are programs
   std::vector<std::string> node_names{};  // by number: "gateway/0"; empty, or an empty name: "n3" is the only name
+  std::shared_ptr<const PromiseCounts> promises{};  // only if faults struck a built-in workload; see promise_counts.h
+  std::shared_ptr<const Measures> measures{};       // only if requested; see measures.h
 };
 
 }  // namespace sim

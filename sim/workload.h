@@ -107,6 +107,7 @@ struct RequestDraw {
   std::uint32_t electorate;
   Ratio changes;
   Ratio transfers;
+  std::uint32_t fault_changes = 0;  // how often a fault has begun or ended so far
 
   std::uint64_t operator()(std::uint64_t bound) const { return client.Draw(bound, self, chooser); }
 };

@@ -126,6 +126,7 @@ struct Operation {
   std::uint32_t line = 0;        // line in the input file, or number in the run; explanations cite it
   std::uint32_t first_step = 0;  // of a transaction: an index into History::steps
   std::uint32_t steps = 0;
+  bool is_final = false;  // it read through a healed server that had had its time to catch up
 };
 
 // One read, write or append of a transaction.
@@ -151,6 +152,7 @@ struct History {
   std::vector<std::string> keys;
   Values values;
   std::vector<Step> steps{};
+  std::int64_t lease_ns = 0;  // a lock lasts at least this long; 0: not stated
 
   [[nodiscard]] std::span<const Step> StepsOf(const Operation& transaction) const {
     return std::span(steps).subspan(transaction.first_step, transaction.steps);

@@ -31,8 +31,8 @@ void CompleteCall(Setup& setup, Request& request, const sim::RequestDraw& draw) 
   const bool after_healing = draw.client.probing && !awaits_operator;
   if (awaits_operator) draw.client.probing = false;
   std::uint32_t server = core::Number(request.node);
-  const auto& call =
-      request.call.emplace<core::ClientCall>(awaits_operator ? setup.driver->Look() : setup.driver->Next(draw, server));
+  const auto& call = request.call.emplace<core::ClientCall>(awaits_operator ? setup.driver->Look(0)
+                                                                            : setup.driver->Next(draw, server));
   request.function.reset();
   request.node = core::NodeId{server};
   setup.evidence.Begin({core::ClientId{draw.self}, draw.client.sequence},

@@ -180,7 +180,7 @@ core::ClientCall WorkloadDriver::Ask(const sim::RequestDraw& draw, std::uint32_t
 void WorkloadDriver::End(core::RequestId id, const core::ClientResult& result, core::NodeId server, bool is_answer) {
   state_->End(id, result, server, is_answer);
 }
-core::ClientCall WorkloadDriver::Look() const { return state_->Look(); }
+core::ClientCall WorkloadDriver::Look(std::uint64_t /*key*/) const { return state_->Look(); }
 void WorkloadDriver::Finish(sim::Report& report, RecordedHistory* history) const { state_->Finish(report, history); }
 
 }  // namespace tools

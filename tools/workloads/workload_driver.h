@@ -1,14 +1,12 @@
 // WorkloadDriver: the clients of a workload (invariants/workloads), whatever carries their calls to the servers.
 //
-// During the storm, each call is drawn or replayed. After it, client 0 changes an unused key in each way, and then
-// makes the final reads through each healed server. Only then does it send its probe. A read that fails is tried again.
-// So is a stale one, until the server has had its time to catch up.
-//
-// In some systems only the leader serves. So if exactly one server serves, a refusal is enough from the others.
+// During the storm, each call is drawn or replayed, and some acknowledged changes stay untouched (promises.h). After
+// it, client 0 makes the final calls (final_calls.h). Only then does it send its probe.
 #pragma once
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string_view>
 
 #include "protocols/core/client_call.h"
@@ -26,6 +24,7 @@ class Seats;
 
 namespace tools {
 
+class Promises;
 struct RecordedHistory;
 
 class WorkloadDriver {
@@ -53,10 +52,13 @@ class WorkloadDriver {
   core::ClientCall Ask(const sim::RequestDraw& draw, std::uint32_t& server);
   // `is_answer`: the result comes from a server, and not just from its client.
   void End(core::RequestId id, const core::ClientResult& result, core::NodeId server, bool is_answer = true);
-  // A complete call that changes nothing, unless other calls have.
-  [[nodiscard]] core::ClientCall Look() const;
+  // A complete call of this key that changes nothing, unless other calls have.
+  [[nodiscard]] core::ClientCall Look(std::uint64_t key) const;
+  // Before the storm, client 0 changes a key that the load does not use. Nothing: it has, so the servers are ready.
+  std::optional<core::ClientCall> NextBeforeStorm();
+  Promises& promises();
 
-  // Adds the calls to the report's requests. `history` may be null.
+  // Adds the calls to the report's requests, and counts the promises. `history` may be null.
   void Finish(sim::Report& report, RecordedHistory* history) const;
 
  private:

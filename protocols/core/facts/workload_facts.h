@@ -13,6 +13,7 @@ namespace facts {
 struct WorkloadChosen {
   std::string model;
   std::string consistency{};  // empty: the workload's default
+  core::Duration lease{};     // a lock lasts at least this long; 0: not stated
 };
 
 struct CallBegan {
@@ -30,7 +31,7 @@ struct FinalReadsEnded {
   std::string missed{};  // why some were not made; empty: all were
 };
 
-// The figures of a run of programs, for the limits that its scenario sets.
+// The figures of a run, for the limits that its scenario sets.
 struct MessagesCounted {
   std::uint64_t messages = 0;  // between the nodes
   std::uint64_t operations = 0;

@@ -33,7 +33,7 @@ class ModelClient final : public ClientProgram {
     return text;
   }
 
-  [[nodiscard]] Request FirstRequest() const override { return {.call = driver_.Look()}; }
+  [[nodiscard]] Request FirstRequest() const override { return {.call = driver_.Look(0)}; }
 
   std::string Begin(const Task& task) override {
     const core::ClientCall& call = CallOf(task);
