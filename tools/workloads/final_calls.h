@@ -1,7 +1,7 @@
 // FinalCalls: chooses the calls with which one client tests the healed cluster. workload_driver.h sends them.
 //
-// The client first changes an unused key, which shows that the cluster accepts writes. It then reads the 100 most
-// recently changed keys through each server, which shows lost writes. Suppose that a storm has added to the set 0:
+// The client first changes an unused key, which shows that the cluster accepts writes. It then reads the changed keys
+// through each server (final_read_rules.h), which shows lost writes. Suppose that a storm has added to the set 0:
 //
 //   call           server   result
 //   add to set 1   any      ok
@@ -19,16 +19,12 @@
 #include <vector>
 
 #include "invariants/workloads/workload.h"
+#include "tools/workloads/final_read_rules.h"
 
 namespace tools {
 
 class FinalCalls {
  public:
-  struct Times {
-    core::Duration for_all{};      // the reads stop this long after the first task
-    core::Duration to_catch_up{};  // a server may return stale results for this long
-    core::Duration to_serve{};     // once a server has finished, those that may refuse are tried for this long
-  };
   struct Task {
     core::ClientCall call{};
     std::optional<std::uint32_t> server{};  // a change has no server, and the caller must complete its call
@@ -36,9 +32,10 @@ class FinalCalls {
     core::Duration pause{};                 // the client waits this long before the next task
   };
 
-  FinalCalls(const invariants::workloads::Generator& generator, Times times) : generator_(generator), times_(times) {}
+  FinalCalls(const invariants::workloads::Generator& generator, FinalReadRules::Times times)
+      : generator_(generator), rules_{times} {}
 
-  void AddServer(std::uint32_t node) { servers_.push_back({node}); }
+  void AddServer(std::uint32_t node) { rules_.servers.push_back({core::NodeId{node}}); }
   // A fault has damaged the node's disk, so the node may refuse to serve.
   void Excuse(std::uint32_t node) { excused_.push_back(node); }
   // The driver passes every call of the run, so that the changed keys and an unused key are known.
@@ -52,27 +49,18 @@ class FinalCalls {
   [[nodiscard]] std::string Missed() const;
 
  private:
-  struct Server {
-    std::uint32_t node = 0;
-    std::deque<core::ClientCall> reads{};
-    std::optional<core::TrueTime> stale_since{};
-    bool has_answered = false;
-  };
-
   Task NextChange();
   std::optional<Task> NextRead(core::TrueTime now);
-  [[nodiscard]] bool MayRefuse(const Server& server) const;
-  [[nodiscard]] bool IsFinal(const Server& server, core::TrueTime now) const;
 
   const invariants::workloads::Generator& generator_;
-  Times times_;
-  std::vector<std::uint64_t> keys_;  // the most recently changed key comes last
+  FinalReadRules rules_;
+  std::vector<std::uint64_t> changed_;  // the key of each change
   std::uint64_t unused_key_ = 0;
   std::deque<core::ClientCall> changes_;
-  std::vector<Server> servers_;
+  std::vector<std::deque<core::ClientCall>> reads_;  // by server: those that it has yet to serve
   std::vector<std::uint32_t> excused_;
-  std::size_t turn_ = 0;  // this index into `servers_` names the server that is being read
-  std::optional<core::TrueTime> began_, first_finished_;
+  std::size_t turn_ = 0;  // the place of the server that is being read
+  std::optional<core::TrueTime> began_;
   bool has_changed_ = false;  // all changes have succeeded, so the reads have begun
   bool succeeded_ = true;     // the latest task has succeeded
   bool was_final_ = false;    // the latest read had `is_final`

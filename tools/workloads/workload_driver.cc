@@ -11,8 +11,8 @@ namespace tools {
 namespace {
 
 // Unless all servers heal, one of them may keep a write from the others for good.
-FinalCalls::Times TimesOfFinalCalls(const sim::Plan& plan, const WorkloadDriver::Options& options,
-                                    std::string_view consistency) {
+FinalReadRules::Times TimesOfFinalCalls(const sim::Plan& plan, const WorkloadDriver::Options& options,
+                                        std::string_view consistency) {
   const bool is_strict = consistency == "linearizable" || consistency == "strict-serializable";
   const core::Duration patience = plan.patience + (plan.nodes > 1 ? options.silence : core::Duration{});
   const core::Duration to_catch_up =

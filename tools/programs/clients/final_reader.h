@@ -1,10 +1,6 @@
-// FinalReader: after the storm, it has the clients read every written key through every healed server.
+// FinalReader: after the storm, it has the clients of registers make the final reads (final_read_rules.h).
 //
-// The clients share this work, and send their probes only when it is done, so no probe overwrites the evidence. A read
-// that fails is tried again. So is a stale one, unless the servers promise linearizability.
-//
-// In some systems only the leader serves. So if exactly one server serves, a refusal or a redirection is enough from
-// the others. Silence is not.
+// The clients share this work, and send their probes only when it is done, so no probe overwrites the evidence.
 #pragma once
 
 #include <cstdint>
@@ -15,6 +11,7 @@
 #include "invariants/programs/write_ledger.h"
 #include "tools/programs/evidence.h"
 #include "tools/programs/workload.h"
+#include "tools/workloads/final_read_rules.h"
 
 namespace tools::programs {
 
@@ -36,16 +33,14 @@ class FinalReader {
   void OnHeard(core::NodeId node);
   void OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply);
 
-  [[nodiscard]] bool HasMissed() const { return gave_up_ && finished_ < servers_.size() && !OnlyOneServes(); }
+  [[nodiscard]] bool HasMissed() const;
   void TellMissed(TellFact tell) const;
 
  private:
-  struct Server {
-    core::NodeId node{};
-    std::vector<std::uint64_t> unread{};  // keys; the first is next
-    std::optional<core::TrueTime> stale_since{};
-    std::string trouble{};      // with the last read that did not count
-    bool has_answered = false;  // it has sent a client something during a final read
+  // The reads that a server has yet to serve.
+  struct Unread {
+    std::vector<std::uint64_t> keys{};  // the first is next
+    std::string trouble{};              // with the last read that did not count
   };
   // A client.
   struct Reader {
@@ -53,19 +48,15 @@ class FinalReader {
     bool succeeded = true;
   };
 
-  [[nodiscard]] std::vector<std::uint64_t> KeysToRead() const;
-  Server& NextServer(std::uint32_t client);
-  bool MayCatchUp(Server& server, core::TrueTime asked) const;
+  [[nodiscard]] std::size_t PlaceOf(core::NodeId server) const;
   [[nodiscard]] bool IsStrict() const;
-  [[nodiscard]] bool OnlyOneServes() const;
 
   const sim::Plan& plan_;
   const EvidenceLog& evidence_;
   invariants::WriteLedger ledger_;
-  std::vector<Server> servers_;  // the healed ones
+  FinalReadRules rules_;
+  std::vector<Unread> unread_;  // by server
   std::vector<Reader> readers_;
-  std::size_t finished_ = 0;  // servers without unread keys
-  core::TrueTime first_finished_{};
   core::Duration aftermath_{};  // by which faults may outlast the storm
   core::Duration spent_{};      // since the storm
   bool betrayed_ = false;

@@ -1,0 +1,49 @@
+// FinalReadRules: which keys the final reads take, which healed servers must serve them, and how long those may take.
+// The readers of all workloads follow these rules.
+//
+// Each server must serve every read. A stale result is tried again, until its server has had time to catch up. In some
+// systems only the leader serves. So if exactly one server has finished, a refusal or a redirection is enough from the
+// others. Silence is not.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <vector>
+
+#include "protocols/core/types.h"
+
+namespace tools {
+
+class FinalReadRules {
+ public:
+  struct Times {
+    core::Duration for_all{};        // the reads stop this long after they have begun
+    core::Duration to_catch_up{};    // a server may return stale results for this long
+    core::Duration to_serve{};       // once a server has finished, those that may refuse are tried for this long
+    core::TrueTime catch_up_from{};  // the time to catch up begins no sooner
+  };
+  struct Server {
+    core::NodeId node{};
+    bool has_answered = false;  // it has sent a client something during a final read
+    bool is_excused = false;    // a fault has damaged its disk, so it may refuse to serve
+    std::optional<core::TrueTime> stale_since{};
+    std::optional<core::TrueTime> finished{};
+  };
+
+  // `changed` has the key of each change, in their order. Returns the 100 latest keys, the latest first.
+  static std::vector<std::uint64_t> KeysToRead(const std::vector<std::uint64_t>& changed);
+  // The client waits this long before its next read. `spent` is the time since the reads began.
+  static core::Duration PauseAfter(bool succeeded, core::Duration spent);
+
+  // Returns the place of the first server from `place` on, cyclically, that must still be asked.
+  [[nodiscard]] std::optional<std::size_t> NextDue(std::size_t place, core::TrueTime now) const;
+  // Whether a stale result of a read that begins now is a violation.
+  [[nodiscard]] bool MustBeFresh(const Server& server, core::TrueTime now) const;
+  // Whether the server has neither finished nor a right to refuse.
+  [[nodiscard]] bool Owes(const Server& server) const;
+
+  Times times{};
+  std::vector<Server> servers{};
+};
+
+}  // namespace tools
