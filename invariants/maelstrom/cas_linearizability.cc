@@ -3,25 +3,24 @@
 // It is stricter than Maelstrom's, which ignores every definite error. Here "key does not exist" and "precondition
 // failed" are observations of the register, and must be true.
 #include "absl/strings/str_join.h"
-#include "invariants/consistency/check.h"
-#include "invariants/invariant.h"
-#include "invariants/maelstrom/operation_history.h"
+#include "invariants/maelstrom/as_calls.h"
+#include "invariants/workloads/workload.h"
 
 namespace invariants::cas_linearizability {
 namespace {
 
 struct CasLinearizability {
   static constexpr Traits kTraits = kOfLinearizableHistory | kOfCompareAndSet;
-  OperationHistory operations;
+  workloads::Ledger operations;
   std::uint32_t results = 0;
 
   static Ruling On(core::NodeId, const facts::ServesRegisters&) { return Ruling::Noted(); }
   Ruling On(core::NodeId, const facts::OperationCalled& f, core::TrueTime now) {
-    operations.On(f, now);
+    operations.On(AsCall(f), now);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::OperationEnded& f, core::TrueTime now) {
-    operations.On(node, f, now);
+    operations.On(node, AsCall(f), now);
     results += f.outcome != facts::OperationEnded::Outcome::kRefused;
     return Ruling::Noted();
   }
@@ -32,14 +31,9 @@ struct CasLinearizability {
   }
 
  private:
-  // The problem is NP-complete. These steps take about as long as programs need for an operation.
-  static constexpr std::uint64_t kStepsOfAnOperation = 10'000;
-
   Ruling Judge() const {
-    const consistency::History& history = operations.history();
     const consistency::Judgement judgement =
-        consistency::Check(history, *consistency::FindModel("cas-register"), consistency::Consistency::kLinearizable,
-                           {.max_steps = kStepsOfAnOperation * history.operations.size()});
+        workloads::CheckByName(operations.history(), *consistency::FindModel("cas-register"), "linearizable");
     if (judgement.verdict == consistency::Verdict::kHolds) return Ruling::Fine(results);
     if (judgement.verdict == consistency::Verdict::kInconclusive) return Ruling::Undecided(judgement.reason);
     return Ruling::Broken(absl::StrJoin(judgement.counterexample->sentences, "; "));

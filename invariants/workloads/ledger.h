@@ -24,7 +24,8 @@ class Ledger {
     bool is_final = false;
   };
 
-  explicit Ledger(consistency::ModelKind model = consistency::ModelKind::kRegister);
+  Ledger() : Ledger(consistency::ModelKind::kRegister) {}
+  explicit Ledger(consistency::ModelKind model);
 
   void On(const facts::CallBegan& f, core::TrueTime now);
   // Returns the places of the call's operations in the history. There are none if the call is not open.

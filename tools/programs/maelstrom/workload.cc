@@ -10,8 +10,9 @@
 #include <utility>
 #include <vector>
 
+#include "invariants/maelstrom/as_calls.h"
 #include "invariants/maelstrom/final_reads.h"
-#include "invariants/maelstrom/operation_history.h"
+#include "invariants/workloads/workload.h"
 #include "protocols/core/check.h"
 #include "sim/programs/report.h"
 #include "sim/time_bounds.h"
@@ -69,6 +70,15 @@ struct Recorder {
 template <class Record>
 using RecorderOf = invariants::internal::MonitorOf<Recorder<Record>, Call, facts::OperationEnded>;
 
+struct CallRecord {
+  invariants::workloads::Ledger ledger;
+
+  void On(const Call& f, core::TrueTime now) { ledger.On(invariants::AsCall(f), now); }
+  void On(core::NodeId node, const facts::OperationEnded& f, core::TrueTime now) {
+    ledger.On(node, invariants::AsCall(f), now);
+  }
+};
+
 // Without run.settle, a run would end when its clients are served, before the final reads. The factor allows for faults
 // whose effects outlast the storm.
 void WaitForFinalReads(sim::Plan& plan) {
@@ -117,7 +127,7 @@ class MaelstromWorkload final : public Workload {
     if (kind.object == Object::kCounter) setup.Announces<facts::ServesCounter>();
     if (kind.object == Object::kRegisters) setup.Announces<facts::ServesRegisters>();
     if (setup.job.history == nullptr || kind.model.empty()) return;
-    history_ = invariants::OperationHistory(consistency::FindModel(kind.model)->kind);
+    calls_.ledger = invariants::workloads::Ledger(consistency::FindModel(kind.model)->kind);
     setup.observers.push_back(&recorder_);
   }
 
@@ -158,7 +168,8 @@ class MaelstromWorkload final : public Workload {
     report.programs->maelstrom = {
         router_.messages_of_servers(), operations_, spread.elements, spread.median, spread.longest,
         spread.between_reads};
-    if (setup_.job.history != nullptr && kind_.object != Object::kModel) *setup_.job.history = {history_.history(), {}};
+    if (setup_.job.history != nullptr && kind_.object != Object::kModel)
+      *setup_.job.history = {calls_.ledger.history(), {}};
   }
 
  private:
@@ -197,8 +208,8 @@ class MaelstromWorkload final : public Workload {
   const WorkloadKind& kind_;
   Router router_;
   std::vector<std::uint64_t> asked_ = std::vector<std::uint64_t>(router_.members());  // during the storm
-  invariants::OperationHistory history_;
-  RecorderOf<invariants::OperationHistory> recorder_{Recorder<invariants::OperationHistory>{&history_}};
+  CallRecord calls_;
+  RecorderOf<CallRecord> recorder_{Recorder<CallRecord>{&calls_}};
   SpreadMeter spread_;
   RecorderOf<SpreadMeter> measuring_{Recorder<SpreadMeter>{&spread_}};
   std::uint64_t operations_ = 0;
