@@ -3,6 +3,7 @@
 #include <map>
 
 #include "invariants/consistency/words.h"
+#include "invariants/workloads/sums.h"
 #include "invariants/workloads/workload.h"
 
 namespace invariants::workloads::of_counter {
@@ -59,6 +60,31 @@ Finding FindLoss(const History& history, const Operation& read) {
   return loss;
 }
 
+// Adds with unknown outcomes may fill the gap that a fault has left. So a counter has kept its earlier adds only if
+// the other adds cannot explain its final value.
+std::uint64_t CountKept(const History& history, const FaultTimes& fault) {
+  struct Counter {
+    const Operation* read = nullptr;  // the last one
+    Sums if_lost = Sums(0);
+    std::uint64_t earlier_adds = 0;
+  };
+  std::map<std::uint32_t, Counter> counters;
+  for (const Operation& read : history.operations) {
+    if (read.function == consistency::Function::kRead && read.outcome == Outcome::kOk && read.called_ns >= fault.healed)
+      counters[read.key].read = &read;
+  }
+  for (const Operation& add : history.operations) {
+    if (add.function != consistency::Function::kAdd || !counters.contains(add.key)) continue;
+    Counter& counter = counters[add.key];
+    counter.earlier_adds += fault.Follows(add) ? 1 : 0;
+    counter.if_lost.AddIfAfter(fault, add, history.values.integer(add.argument), *counter.read);
+  }
+  std::uint64_t kept = 0;
+  for (const auto& [key, counter] : counters)
+    kept += counter.if_lost.Has(history.values.integer(counter.read->result)) ? 0 : counter.earlier_adds;
+  return kept;
+}
+
 void Tell(Story& story, std::int64_t sum) {
   TellCalls(story, {"counter", "none"}, {{{Function::kAdd, 0, 1}, {}}, {{Function::kRead}, {.values = {sum}}}});
 }
@@ -70,7 +96,9 @@ const Registrar kRegistrar(
       {"linearizable", "none"},
       Generate<Counters>,
       CheckCounters,
-      FindLoss}},
+      FindLoss,
+      nullptr,
+      CountKept}},
     "a counter has every acknowledged add, and none twice", "Herlihy & Wing, Linearizability; Jepsen, counter",
     [](Story& story) { Tell(story, 1); }, [](Story& story) { Tell(story, 0); });
 

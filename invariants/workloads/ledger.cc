@@ -32,7 +32,8 @@ bool IsSplit(const Call& call) { return call.has_steps() && call.function != Cal
 
 }  // namespace
 
-Ledger::Ledger(ModelKind model) : model_(model) {
+Ledger::Ledger(ModelKind model, core::Duration lease) : model_(model) {
+  history_.lease_ns = lease.count();
   if (model == ModelKind::kBank) history_.values.BeginWith(kInitialBalance);
 }
 
@@ -46,10 +47,11 @@ void Ledger::On(const facts::CallBegan& f, core::TrueTime now) {
                                      .outcome = consistency::Outcome::kUnknown,
                                      .called = sequence_,
                                      .called_ns = now.time_since_epoch().count(),
-                                     .line = static_cast<std::uint32_t>(history_.operations.size() + 1)};
+                                     .line = static_cast<std::uint32_t>(history_.operations.size() + 1),
+                                     .is_final = f.is_final};
     SetArguments(call, operation);
     history_.operations.push_back(operation);
-    entries_.push_back({f.request, f.is_final});
+    requests_.push_back(f.request);
   };
   if (!IsSplit(f.call)) return add(f.call);
   for (const Call::Step& step : f.call.steps) add({step.function, step.key, step.value});

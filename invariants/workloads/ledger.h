@@ -19,20 +19,15 @@ inline constexpr std::int64_t kInitialBalance = 100;  // of each account of a ba
 
 class Ledger {
  public:
-  struct Entry {
-    core::RequestId request{};
-    bool is_final = false;
-  };
-
   Ledger() : Ledger(consistency::ModelKind::kRegister) {}
-  explicit Ledger(consistency::ModelKind model);
+  explicit Ledger(consistency::ModelKind model, core::Duration lease = {});
 
   void On(const facts::CallBegan& f, core::TrueTime now);
   // Returns the places of the call's operations in the history. There are none if the call is not open.
   std::vector<std::uint32_t> On(core::NodeId server, const facts::CallEnded& f, core::TrueTime now);
 
   [[nodiscard]] const consistency::History& history() const { return history_; }
-  [[nodiscard]] const std::vector<Entry>& entries() const { return entries_; }  // by operation
+  [[nodiscard]] const std::vector<core::RequestId>& requests() const { return requests_; }  // by operation
   [[nodiscard]] core::Fingerprint fingerprint() const { return heard_.Finished(); }
 
  private:
@@ -51,7 +46,7 @@ class Ledger {
 
   consistency::ModelKind model_;
   consistency::History history_;
-  std::vector<Entry> entries_;
+  std::vector<core::RequestId> requests_;
   std::map<std::uint64_t, std::uint32_t> keys_;
   std::map<core::RequestId, Open> open_;
   std::int64_t sequence_ = 0;

@@ -89,6 +89,11 @@ Finding FindLoss(const History& history, const Operation& poll) {
   return std::nullopt;
 }
 
+// A server may compact its old messages before the final reads, so each poll after the fault counts.
+std::uint64_t CountKept(const History& history, const FaultTimes& fault) {
+  return CountValuesReadBack(history, {fault.begin, fault.end, fault.end});
+}
+
 // The messages 7 and 8 get the offsets 1 and 2.
 void Tell(Story& story, const std::vector<std::int64_t>& polled) {
   TellCalls(story, {"stream"},
@@ -105,7 +110,8 @@ const Registrar kRegistrar(
       Generate<Streams>,
       CheckByName,
       FindLoss,
-      WithoutOneStep}},
+      WithoutOneStep,
+      CountKept}},
     "a consumer of a log or a watch sees no gap, repeat or reversal", "Maelstrom, kafka; etcd, API guarantees",
     [](Story& story) {
       Tell(story, {1, 7, 2, 8});

@@ -23,7 +23,7 @@ class Transactions final : public Generator {
     for (std::uint64_t left = 1 + draw.below(Call::kMostSteps); left > 0; --left) {
       const std::uint64_t one = draw.key(), drawn = std::min(one, draw.key());
       Slot& slot = slots_.try_emplace(drawn, Slot{drawn}).first->second;
-      if (slot.writes == kWritesOfAKey) slot = {next_key_++};
+      if (slot.writes == kWritesOfAKey) slot = {NewKey()};
       const bool reads = draw.reads();
       slot.writes += reads ? 0 : 1;
       call.steps.push_back({reads ? Function::kRead : kWrites, slot.key});
@@ -51,7 +51,6 @@ class Transactions final : public Generator {
   };
 
   std::map<std::uint64_t, Slot> slots_;  // by drawn key
-  std::uint64_t next_key_ = settings().keys;
 };
 
 // Null: none has.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_join.h"
 #include "invariants/consistency/check.h"
@@ -41,16 +42,52 @@ std::string_view NeverSucceeded(const History& history) {
   return succeeded.empty() ? "operation" : "";
 }
 
-Finding FirstLoss(const Workload& workload, const Ledger& ledger) {
-  const History& history = ledger.history();
-  for (std::size_t place = 0; place < history.operations.size() && workload.find_loss != nullptr; ++place) {
-    if (!ledger.entries()[place].is_final || history.operations[place].outcome != Outcome::kOk) continue;
-    if (Finding loss = workload.find_loss(history, history.operations[place])) return loss;
+Finding FirstLoss(const Workload& workload, const History& history) {
+  for (const Operation& read : history.operations) {
+    if (workload.find_loss == nullptr || !read.is_final || read.outcome != Outcome::kOk) continue;
+    if (Finding loss = workload.find_loss(history, read)) return loss;
   }
   return std::nullopt;
 }
 
+// The result of a poll is a list of pairs, each of an offset and a message.
+std::set<consistency::ValueId> ValuesReadFrom(const History& history, std::int64_t time) {
+  const consistency::Values& values = history.values;
+  const auto is_list = [&](consistency::ValueId value) {
+    return values.kind(value) == consistency::Values::Kind::kList;
+  };
+  std::set<consistency::ValueId> found;
+  const auto note = [&](consistency::ValueId result) {
+    if (result != consistency::kNull) found.insert(result);
+    if (!is_list(result)) return;
+    for (const consistency::ValueId one : values.list(result))
+      found.insert(is_list(one) ? values.list(one).back() : one);
+  };
+  for (const Operation& read : history.operations) {
+    if (read.outcome != Outcome::kOk || read.called_ns < time) continue;
+    if (read.function != consistency::Function::kSend && read.function != consistency::Function::kCommitted)
+      note(read.result);
+    for (const consistency::Step& step : history.StepsOf(read)) {
+      if (step.function == consistency::Function::kRead) note(step.value);
+    }
+  }
+  return found;
+}
+
 }  // namespace
+
+std::uint64_t CountValuesReadBack(const History& history, const FaultTimes& fault) {
+  using F = consistency::Function;
+  const std::set<consistency::ValueId> found = ValuesReadFrom(history, fault.healed);
+  const auto is_found = [&](const consistency::Step& step) {
+    return step.function != F::kRead && step.function != F::kPoll && step.function != F::kCommit &&
+           found.contains(step.value);
+  };
+  return static_cast<std::uint64_t>(std::ranges::count_if(history.operations, [&](const Operation& change) {
+    return fault.Follows(change) && (is_found({change.function, change.key, change.argument}) ||
+                                     std::ranges::any_of(history.StepsOf(change), is_found));
+  }));
+}
 
 std::vector<Call> Generator::FinalReads(const std::vector<std::uint64_t>& keys) const {
   std::vector<Call> reads(keys.size());
@@ -69,7 +106,7 @@ Ruling Judge::On(core::NodeId /*node*/, const facts::WorkloadChosen& f) {
   workload = FindWorkload(f.model);
   CHECK(workload != nullptr);
   consistency = f.consistency.empty() ? workload->consistencies.front() : f.consistency;
-  ledger = Ledger(workload->model().kind);
+  ledger = Ledger(workload->model().kind, f.lease);
   return Ruling::Noted();
 }
 
@@ -104,7 +141,7 @@ Judgement Judge::Decide() const {
     return Inconclusive("a result has the wrong form; in the history, " + std::string(valid.message()));
   Judgement judgement = workload->check(history, model, consistency);
   if (judgement.verdict == Verdict::kViolated) return judgement;
-  if (Finding loss = FirstLoss(*workload, ledger))
+  if (Finding loss = FirstLoss(*workload, history))
     return excuse.empty() ? JudgementOf(history, std::move(loss)) : Inconclusive(loss->sentences.front() + excuse);
   if (const std::string_view idle = NeverSucceeded(history); !idle.empty())
     return Inconclusive(consistency::Words("no ", idle, " succeeded"));
@@ -124,7 +161,7 @@ std::vector<Ruling> Judge::AtEnd() const {
   } else {
     core::Details details{.signature = judgement.counterexample->anomaly};
     for (const std::uint32_t place : judgement.counterexample->operations)
-      details.requests.push_back(ledger.entries()[place].request);
+      details.requests.push_back(ledger.requests()[place]);
     rulings.push_back(
         Ruling::Broken(absl::StrJoin(judgement.counterexample->sentences, "; ")).With(std::move(details)));
   }

@@ -28,8 +28,27 @@ using Finding = std::optional<consistency::Counterexample>;
 struct Settings {
   std::uint32_t clients = 1;
   std::uint64_t keys = 1;
-  bool is_kafka = false;  // polls have several keys, and consumers commit their offsets
+  bool is_kafka = false;         // polls have several keys, and consumers commit their offsets
+  bool leaves_promises = false;  // the run has faults, so some acknowledged changes must stay visible until its end
 };
+
+// The load never uses this key, or a higher one.
+inline constexpr std::uint64_t kUnusedKey = 1'000'000'000;
+
+// The times of a fault, in the nanoseconds of a history. A crash begins and ends at one instant.
+struct FaultTimes {
+  std::int64_t begin = 0;
+  std::int64_t end = 0;
+  std::int64_t healed = 0;  // the storm's end
+
+  // Whether the operation was acknowledged soon enough for the fault to undo it.
+  [[nodiscard]] bool Follows(const consistency::Operation& change) const {
+    return change.outcome == consistency::Outcome::kOk && change.returned_ns <= end;
+  }
+};
+
+// Counts the changes from before the fault whose unique values some read returned after healing.
+std::uint64_t CountValuesReadBack(const consistency::History& history, const FaultTimes& fault);
 
 // The random draws for a client's next call. Each use of a member makes a new draw.
 struct CallDraws {
@@ -47,16 +66,25 @@ class Generator {
   virtual Call Draw(std::uint32_t client, const CallDraws& draw) = 0;
   // Adds the values that must be unique, or that earlier results decide.
   virtual void Complete(std::uint32_t client, Call& call) = 0;
+  // A probe or a final read is complete already. But the workload's rules may demand another call of this client.
+  virtual void KeepRules(std::uint32_t /*client*/, Call& /*call*/) {}
+  // The call leaves its client. A client program that is late never gets some calls.
+  virtual void Send(std::uint32_t /*client*/, const Call& /*call*/) {}
+  // Returns the calls that the client has not sent, but whose effect may come at any time from now on.
+  virtual std::vector<Call> TakeImplied(std::uint32_t /*client*/) { return {}; }
   virtual void Learn(std::uint32_t /*client*/, const Call& /*call*/, const Result& /*result*/) {}
 
   // One call of each function that changes an unused key. Each must succeed after the one before it.
   [[nodiscard]] virtual std::vector<Call> Changes(std::uint64_t key) const = 0;
-  // Complete calls that together show the state of these keys. There is at least one.
+  // Complete calls that together show the state of these keys. There is at least one. The first serves as a probe.
   [[nodiscard]] virtual std::vector<Call> FinalReads(const std::vector<std::uint64_t>& keys) const;
   // The call that goes on with a final read; nothing: its result was the last part.
   [[nodiscard]] virtual std::optional<Call> Continue(const Call& /*read*/, const Result& /*result*/) const {
     return std::nullopt;
   }
+
+  // Returns a key that no drawn call has had.
+  std::uint64_t NewKey() { return next_key_++; }
 
  protected:
   [[nodiscard]] const Settings& settings() const { return settings_; }
@@ -65,6 +93,7 @@ class Generator {
  private:
   Settings settings_;
   std::int64_t last_value_ = 0;
+  std::uint64_t next_key_ = settings_.keys;
 };
 
 struct Workload {
@@ -78,6 +107,8 @@ struct Workload {
   Finding (*find_loss)(const consistency::History&, const consistency::Operation& read) = nullptr;
   // Plainer versions of a drawn call. Null: there are none.
   std::vector<Call> (*simplify)(const Call&) = nullptr;
+  // Counts the changes from before the fault that later results prove to have outlasted it.
+  std::uint64_t (*count_kept)(const consistency::History&, const FaultTimes&) = CountValuesReadBack;
 
   [[nodiscard]] const consistency::Model& model() const { return *consistency::FindModel(name); }
 };
