@@ -1,12 +1,12 @@
-// Locks, with fencing tokens (`lock`) or without (`mutex`). A client holds one at a time, until its next call.
-//
-// After an unknown outcome a lock may stay held for good, so the clients move on to another key.
+// Locks, with fencing tokens (`lock`) or without (`mutex`). lock_clients.h chooses the calls.
 #include <algorithm>
-#include <array>
+#include <chrono>
 #include <map>
+#include <set>
 
 #include "invariants/consistency/words.h"
-#include "invariants/workloads/workload.h"
+#include "invariants/workloads/lock_clients.h"
+#include "protocols/core/params.h"
 
 namespace invariants::workloads::of_lock {
 namespace {
@@ -18,51 +18,9 @@ using consistency::Outcome;
 using consistency::Words;
 
 template <bool kHasTokens>
-class Locks final : public Generator {
- public:
-  using Generator::Generator;
-
-  Call Draw(std::uint32_t client, const CallDraws& draw) override {
-    Client& state = clients_[client];
-    if (const std::optional<std::uint64_t> key = std::exchange(state.in_doubt, std::nullopt)) {
-      std::ranges::replace(keys_, *key, next_key_++);
-      state.release.reset();
-    }
-    return state.release ? Call{Function::kRelease, state.release->key}
-                         : Call{Function::kAcquire, keys_[draw.key() % keys_.size()]};
-  }
-  void Complete(std::uint32_t client, Call& call) override {
-    Client& state = clients_[client];
-    if (call.function == Function::kAcquire) call.value = Unique();
-    if (call.function == Function::kRelease && state.release && state.release->key == call.key) call = *state.release;
-    state.in_doubt = call.key;
-  }
-  void Learn(std::uint32_t client, const Call& call, const Result& result) override {
-    Client& state = clients_[client];
-    if (result.outcome != Result::Outcome::kUnknown && state.in_doubt == call.key) state.in_doubt.reset();
-    if (call.function == Function::kRelease && result.is_served()) state.release.reset();
-    if (call.function != Function::kAcquire || result.outcome != Result::Outcome::kOk) return;
-    state.release = {Function::kRelease, call.key, call.value,
-                     kHasTokens && !result.values.empty() ? result.values.front() : call.value};
-  }
-  [[nodiscard]] std::vector<Call> Changes(std::uint64_t key) const override {
-    return {{Function::kAcquire, key}, {Function::kRelease, key}};
-  }
-  // Nobody holds a lock as 0, so this release must be denied.
-  [[nodiscard]] std::vector<Call> FinalReads(const std::vector<std::uint64_t>& keys) const override {
-    return {{Function::kRelease, keys.front()}};
-  }
-
- private:
-  struct Client {
-    std::optional<Call> release{};            // of the lock that it holds
-    std::optional<std::uint64_t> in_doubt{};  // the key of its last call, until that has an outcome
-  };
-
-  std::vector<Client> clients_ = std::vector<Client>(settings().clients);
-  std::array<std::uint64_t, 2> keys_{0, 1};  // few, so that clients compete
-  std::uint64_t next_key_ = keys_.size();
-};
+std::unique_ptr<Generator> GenerateLocks(const Settings& settings) {
+  return std::make_unique<LockClients>(settings, kHasTokens);
+}
 
 // A lease may end at any time (Gray & Cheriton, "Leases", 1989). But a release that succeeds shows that its lease has
 // lasted, and tokens must increase (Burrows, "The Chubby lock service", §2.4).
@@ -97,9 +55,96 @@ Finding FindOverlap(const History& history, bool has_tokens) {
   return std::nullopt;
 }
 
+struct Grant {
+  const Operation* acquire = nullptr;
+  std::int64_t given_up = consistency::kNever;  // when its holder called the first release that was not refused
+  const Operation* release = nullptr;           // that succeeded
+};
+
+// Returns the grants of each key, in the order of their acknowledgements.
+std::map<std::uint32_t, std::vector<Grant>> GrantsOf(const History& history) {
+  std::map<std::uint32_t, std::vector<Grant>> keys;
+  for (const Operation& operation : history.operations) {
+    std::vector<Grant>& grants = keys[operation.key];
+    if (operation.function == consistency::Function::kAcquire) {
+      if (operation.outcome == Outcome::kOk) grants.push_back({&operation});
+      continue;
+    }
+    const auto own = std::find_if(grants.rbegin(), grants.rend(),
+                                  [&](const Grant& grant) { return grant.acquire->result == operation.argument; });
+    if (own == grants.rend() || operation.outcome == Outcome::kRefused) continue;
+    own->given_up = std::min(own->given_up, operation.called);
+    if (operation.outcome == Outcome::kOk) own->release = &operation;
+  }
+  for (auto& [key, grants] : keys)
+    std::ranges::stable_sort(grants, {}, [](const Grant& one) { return one.acquire->returned; });
+  return keys;
+}
+
+// Finds two grants within this time, of which the first was not given up.
+Finding FindTakeover(const History& history, core::Duration within) {
+  for (const auto& [key, grants] : GrantsOf(history)) {
+    for (std::size_t place = 1; place < grants.size(); ++place) {
+      const Operation &first = *grants[place - 1].acquire, &second = *grants[place].acquire;
+      const core::Duration age{second.returned_ns - std::min(first.called_ns, second.called_ns)};
+      if (grants[place - 1].given_up <= second.returned || age >= within) continue;
+      return Found(history, {&first, &second},
+                   Words("a held lock is granted again within ",
+                         core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(age)), ": ",
+                         Name(history, first), ", and ", Name(history, second)));
+    }
+  }
+  return std::nullopt;
+}
+
+// A server that grants every acquire has leases of no length. So without a stated length, a quick takeover is in doubt.
+consistency::Judgement CheckLeases(const History& history) {
+  constexpr core::Duration kShortestUsualLease = std::chrono::seconds(1);
+  const core::Duration lease{history.lease_ns};
+  Finding takeover = FindTakeover(history, lease.count() > 0 ? lease : kShortestUsualLease);
+  if (!takeover) return JudgementOf(history, std::nullopt);
+  if (lease.count() == 0) {
+    consistency::Judgement doubt;
+    doubt.reason = takeover->sentences.front() + "; state the lease's length (workload.lease, or check --lease)";
+    return doubt;
+  }
+  takeover->sentences.push_back("its lease lasts " + core::FormatDuration(lease));
+  takeover->anomaly = "early takeover";
+  return JudgementOf(history, std::move(takeover));
+}
+
 consistency::Judgement CheckLocks(const History& history, const consistency::Model& model, std::string_view level) {
-  Finding overlap = FindOverlap(history, model.kind == consistency::ModelKind::kLock);
-  return overlap || level == "lease" ? JudgementOf(history, std::move(overlap)) : CheckByName(history, model, level);
+  if (Finding overlap = FindOverlap(history, model.kind == consistency::ModelKind::kLock))
+    return JudgementOf(history, std::move(overlap));
+  return level == "lease" ? CheckLeases(history) : CheckByName(history, model, level);
+}
+
+// A counter of all locks that starts over will pass its old tokens again. Counters of single locks are known by their
+// equal tokens.
+bool HasRestartedTokens(const History& history, const FaultTimes& fault) {
+  std::set<std::int64_t> before;
+  for (const Operation& acquire : history.operations) {
+    if (acquire.function != consistency::Function::kAcquire || acquire.outcome != Outcome::kOk) continue;
+    const std::int64_t token = history.values.integer(acquire.result);
+    if (fault.Follows(acquire) && !before.insert(token).second) return false;
+    if (acquire.called_ns > fault.end && !before.empty() && token <= *before.rbegin()) return true;
+  }
+  return false;
+}
+
+// A grant has outlasted the fault if its release then succeeds, or if the next token of its key is higher.
+template <bool kHasTokens>
+std::uint64_t CountKept(const History& history, const FaultTimes& fault) {
+  const bool trusts_tokens = kHasTokens && !HasRestartedTokens(history, fault);
+  std::uint64_t kept = 0;
+  for (const auto& [key, grants] : GrantsOf(history)) {
+    const bool is_continued = trusts_tokens && !grants.empty() && grants.back().acquire->called_ns > fault.end;
+    for (std::size_t place = 0; place < grants.size() && fault.Follows(*grants[place].acquire); ++place) {
+      const bool is_released = grants[place].release != nullptr && grants[place].release->called_ns > fault.begin;
+      if (is_released || (is_continued && !fault.Follows(*grants[place + 1].acquire))) ++kept;
+    }
+  }
+  return kept;
 }
 
 // The holder with the token `token` releases the lock after a second one has got it.
@@ -115,14 +160,20 @@ const Registrar kRegistrar(
       "lock-exclusion",
       {Function::kAcquire, Function::kRelease},
       {"linearizable", "lease"},
-      Generate<Locks<true>>,
-      CheckLocks},
+      GenerateLocks<true>,
+      CheckLocks,
+      nullptr,
+      nullptr,
+      CountKept<true>},
      {"mutex",
       "lock-exclusion",
       {Function::kAcquire, Function::kRelease},
       {"linearizable", "lease"},
-      Generate<Locks<false>>,
-      CheckLocks}},
+      GenerateLocks<false>,
+      CheckLocks,
+      nullptr,
+      nullptr,
+      CountKept<false>}},
     "no two clients hold a lock at once, and its fencing tokens increase", "Burrows, The Chubby lock service, §2.4",
     [](Story& story) { Tell(story, 2); }, [](Story& story) { Tell(story, 1); });
 

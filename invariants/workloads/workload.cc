@@ -222,6 +222,7 @@ void TellCalls(Story& story, const facts::WorkloadChosen& chosen, const std::vec
   std::uint64_t sequence = 0;
   for (const auto& [call, result] : calls) {
     const core::RequestId request{core::ClientId{0}, ++sequence};
+    story.At(std::chrono::seconds(sequence));
     story(0, facts::CallBegan{request, call, sequence == calls.size()});
     story(0, facts::CallEnded{request, result});
   }

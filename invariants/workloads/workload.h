@@ -160,7 +160,7 @@ bool IsOwed(const consistency::Operation& operation, consistency::Function funct
             const consistency::Operation& read);
 std::vector<Call> WithoutOneStep(const Call& call);
 
-// For the examples: one client makes these calls in turn, and the last is a final read.
+// For the examples: one client makes these calls in turn, one each second. The last is a final read.
 void TellCalls(Story& story, const facts::WorkloadChosen& chosen, const std::vector<std::pair<Call, Result>>& calls);
 
 // Adds workloads that share an invariant, and that invariant with its examples.

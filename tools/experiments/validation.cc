@@ -205,6 +205,8 @@ void CheckWorkload(NameCheck& check, const std::string& path, const Protocol& pr
   if (workload != nullptr && !plan.consistency.empty())
     check.Check(path + ".consistency", "consistency", plan.consistency,
                 {workload->consistencies.begin(), workload->consistencies.end()});
+  if (plan.lease != core::Duration{} && plan.consistency != "lease")
+    check.Add(path + ".lease", absl::InvalidArgumentError("only locks with the consistency \"lease\" have one"));
   CheckCalls(check, plan, workload);
 }
 
