@@ -8,9 +8,11 @@ void WriteLedger::On(const facts::Invoked& f) {
   writes.push_back({f.key, f.value, f.request, f.target, f.at});
 }
 
-void WriteLedger::On(const facts::Returned& f) {
+const WriteLedger::Write* WriteLedger::On(const facts::Returned& f) {
   const auto found = last.find(f.request.client);
-  if (found != last.end() && writes[found->second].request == f.request) writes[found->second].acknowledged = f.at;
+  if (found == last.end() || writes[found->second].request != f.request) return nullptr;
+  writes[found->second].acknowledged = f.at;
+  return &writes[found->second];
 }
 
 const WriteLedger::Write* WriteLedger::Owed(const facts::FinalValue& read) const {

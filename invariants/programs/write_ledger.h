@@ -28,7 +28,8 @@ struct WriteLedger {
   std::map<core::ClientId, std::uint64_t> last;  // an index of `writes`
 
   void On(const facts::Invoked& f);
-  void On(const facts::Returned& f);
+  // Returns the write that is acknowledged by this. Null: the request was a read.
+  const Write* On(const facts::Returned& f);
 
   // The write that began last, of those to the key that were acknowledged before the read began. Null: none was.
   [[nodiscard]] const Write* Owed(const facts::FinalValue& read) const;

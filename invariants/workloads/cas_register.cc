@@ -42,7 +42,11 @@ const Registrar kRegistrar(
       {Function::kRead, Function::kWrite, Function::kCas},
       {"linearizable"},
       Generate<Registers>,
-      CheckByName}},
+      CheckByName,
+      nullptr,
+      nullptr,
+      CountValuesReadBack,
+      /*covers_losses=*/true}},
     "reads, writes and compare-and-sets of the model cas-register are linearizable", "Herlihy & Wing, Linearizability",
     [](Story& story) { Tell(story, 7); }, [](Story& story) { Tell(story, 6); });
 

@@ -98,7 +98,8 @@ const Registrar kRegistrar(
       CheckCounters,
       FindLoss,
       nullptr,
-      CountKept}},
+      CountKept,
+      /*covers_losses=*/true}},
     "a counter has every acknowledged add, and none twice", "Herlihy & Wing, Linearizability; Jepsen, counter",
     [](Story& story) { Tell(story, 1); }, [](Story& story) { Tell(story, 0); });
 

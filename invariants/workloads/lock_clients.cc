@@ -45,7 +45,9 @@ void LockClients::Complete(std::uint32_t client, Call& call) {
 }
 
 void LockClients::Send(std::uint32_t client, const Call& call) {
-  if (call == clients_[client].release) clients_[client].is_releasing = true;
+  Client& state = clients_[client];
+  if (call == state.release) state.is_releasing = true;
+  if (call == IdleRelease()) state.AbandonLock();  // it waits for the operator, and may lose its session meanwhile
 }
 
 std::vector<Call> LockClients::TakeImplied(std::uint32_t client) { return std::exchange(clients_[client].implied, {}); }

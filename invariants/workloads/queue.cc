@@ -103,7 +103,10 @@ const Registrar kRegistrar(
       {"linearizable", "exactly-once", "at-least-once"},
       Generate<Queues>,
       CheckQueues,
-      FindLoss}},
+      FindLoss,
+      nullptr,
+      CountValuesReadBack,
+      /*covers_losses=*/true}},
     "a queue delivers every acknowledged element, and none that nobody sent",
     "Herlihy & Wing, Linearizability; Jepsen, total-queue", [](Story& story) { Tell(story, {7}); },
     [](Story& story) { Tell(story, {}); });

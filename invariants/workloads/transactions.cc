@@ -92,7 +92,9 @@ Workload Over(std::string_view name, Function writes, std::unique_ptr<Generator>
           generate,
           CheckByName,
           FindLoss,
-          WithoutOneStep};
+          WithoutOneStep,
+          CountValuesReadBack,
+          /*covers_losses=*/writes == Function::kWrite};
 }
 
 // Each of two transactions reads the key to which the other appends.

@@ -109,6 +109,7 @@ struct Workload {
   std::vector<Call> (*simplify)(const Call&) = nullptr;
   // Counts the changes from before the fault that later results prove to have outlasted it.
   std::uint64_t (*count_kept)(const consistency::History&, const FaultTimes&) = CountValuesReadBack;
+  bool covers_losses = false;  // a later change of a key can hide the loss of an earlier one
 
   [[nodiscard]] const consistency::Model& model() const { return *consistency::FindModel(name); }
 };

@@ -165,7 +165,12 @@ class Reader {
       return Problem(path + ".operation", "only requests of client programs have an operation and a key");
     const auto* found = std::find(std::begin(kRequestOperations) + 1, std::end(kRequestOperations), from.operation());
     if (found == std::end(kRequestOperations)) return Problem(path + ".operation", "want read or write");
-    if (from.key() >= plan.workload.mix.keys) return Problem(path + ".key", "want a number below workload.keys");
+    // The key `keys` tests for readiness. Higher ones replace the keys that stay untouched.
+    const std::uint32_t keys = plan.workload.mix.keys;
+    if (plan.workload.tests_promises && from.key() == keys)
+      return Problem(path + ".key", "want another number than workload.keys");
+    if (!plan.workload.tests_promises && from.key() >= keys)
+      return Problem(path + ".key", "want a number below workload.keys");
     to.operation = static_cast<sim::SentRequest::Operation>(found - std::begin(kRequestOperations));
     to.key = from.key();
   }
@@ -316,6 +321,9 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
     Write(*scenario.plan.workload.sent, *file.mutable_requests());
     file.mutable_requests()->set_idle_in_gaps(scenario.plan.workload.idle_in_gaps);
   }
+  const sim::Plan& plan = scenario.plan;
+  file.set_tests_promises(plan.workload.tests_promises && (plan.programs || !plan.workload.model.empty()) &&
+                          (plan.windows || !plan.faults.empty()));
   Write(ExpectedOf(report), *file.mutable_expected());
   if (!report.programs) return file;
   *file.mutable_platform() = PlatformOf(scenario, report);
@@ -390,6 +398,7 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
   sim::Plan& plan = loaded.scenario.plan;
   // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
   if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
+  plan.workload.tests_promises = proto.tests_promises();
   Reader reader(loaded.scenario.where);
   if (proto.name().empty()) reader.Problem("name", "want the scenario's name");
   if (loaded.rate.runs() > kMostRunsOfRate) reader.Problem("rate.runs", "want at most 100000");

@@ -10,7 +10,8 @@ namespace {
 
 TEST(FinalCalls, AnEmptyPollThatSkipsACompactionMovesOn) {
   const auto generator = invariants::workloads::FindWorkload("stream")->generate({});
-  FinalCalls calls(*generator, {std::chrono::seconds(60), std::chrono::seconds(10), std::chrono::seconds(10)});
+  const std::vector<std::uint64_t> kept;
+  FinalCalls calls(*generator, kept, {std::chrono::seconds(60), std::chrono::seconds(10), std::chrono::seconds(10)});
   calls.AddServer(0);
   ASSERT_EQ(calls.Next({})->call.function, core::ClientCall::Function::kSend);
   calls.Note({core::ClientCall::Function::kSend});

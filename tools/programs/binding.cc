@@ -132,11 +132,12 @@ void CompleteSetup(Setup& setup) {
   for (const invariants::FactTag fact : invariants::NotPromised(setup.promise)) setup.silent.push_back(fact);
   if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
   if (plan.workload.model.empty()) return;
-  // Maelstrom's transactions have no final reads, so its nodes need never share their writes.
+  // Maelstrom's transactions have no final reads, so its nodes need never share their writes. A lone node
+  // has nobody to share them with, and must keep them.
   const bool is_kafka = plan.programs->maelstrom == "kafka";
   setup.driver = std::make_unique<WorkloadDriver>(
       plan, WorkloadDriver::Options{TimeForFinalReads(plan), LongestTcpBackOff(plan),
-                                    is_kafka || plan.programs->maelstrom.empty(), is_kafka});
+                                    is_kafka || plan.programs->maelstrom.empty() || plan.nodes == 1, is_kafka});
 }
 
 // The reports of the nodes and invariants count these facts.

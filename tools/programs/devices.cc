@@ -96,6 +96,8 @@ void Computer::Announce(Fact fact) {
   cluster_.served =
       cluster_.served || std::holds_alternative<facts::ExportAcknowledged>(fact) ||
       (is_client() && cluster_.setup.plan.programs->has_test && std::holds_alternative<facts::AssertionHeld>(fact));
+  if (std::holds_alternative<facts::ExportAcknowledged>(fact) || std::holds_alternative<facts::IdGenerated>(fact))
+    cluster_.setup.promises().NoteAcknowledged({core::ClientCall::Function::kAdd}, core::NodeId{node_}, now());
   if (std::holds_alternative<facts::LibraryStarted>(fact)) {
     ++starts_;
     assertions_.DropUnfinishedLine();
@@ -116,6 +118,11 @@ void Computer::Log(const Act& act) {
 }
 
 void Computer::LogEnd(const Act& act) {
+  using Stop = Promises::Stop;
+  Stop stop = life_.terminated || work_.expects_exit ? Stop::kShutdown : Stop::kNone;
+  if (std::holds_alternative<acts::IsKilled>(act)) stop = Stop::kKill;
+  if (std::holds_alternative<acts::LosesPower>(act)) stop = Stop::kPowerFailure;
+  if (is_member()) cluster_.setup.promises().NoteStop(stop, now());
   console_.Flush(now().time_since_epoch(),
                  [this](const std::string& line) { Record([&] { return acts::Logs{line}; }); });
   Log(act);

@@ -8,14 +8,15 @@ namespace {
 
 Computer& ComputerOf(const Node::Env& env) { return *env.config().cluster->computers[core::Number(env.self())]; }
 
-// A seed file may state a request's content.
-void ReplayOperation(const sim::WorkloadPlan& plan, const sim::Client& client, Request& request) {
+// A seed file may state a request's content. False: it does not.
+bool ReplayOperation(const sim::WorkloadPlan& plan, const sim::Client& client, Request& request) {
   using Operation = sim::SentRequest::Operation;
-  if (!plan.sent || client.replayed == 0 || client.probing) return;
+  if (!plan.sent || client.replayed == 0 || client.probing) return false;
   const sim::SentRequest& sent = (*plan.sent)[client.replayed - 1];
-  if (sent.operation == Operation::kDrawn) return;
+  if (sent.operation == Operation::kDrawn) return false;
   request.function = sent.operation == Operation::kRead ? facts::Operation::kRead : facts::Operation::kWrite;
   request.key = sent.key;
+  return true;
 }
 
 }  // namespace
@@ -34,7 +35,10 @@ std::optional<std::uint32_t> Node::Config::MachineOf(core::ClientId client) cons
 
 void Node::Config::Complete(Request& request, std::uint32_t to, const sim::RequestDraw& draw) const {
   request.node = core::NodeId{to};
-  ReplayOperation(cluster->setup.plan.workload, draw.client, request);
+  tools::Promises& of_registers = cluster->setup.own_promises;
+  of_registers.NoteFaults(draw);
+  if (!ReplayOperation(cluster->setup.plan.workload, draw.client, request))
+    request.key = of_registers.KeyOfRegister(request.key, *request.function);
   cluster->workload.Complete(request, draw);
 }
 

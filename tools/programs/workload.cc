@@ -31,7 +31,8 @@ void CompleteCall(Setup& setup, Request& request, const sim::RequestDraw& draw) 
   const bool after_healing = draw.client.probing && !awaits_operator;
   if (awaits_operator) draw.client.probing = false;
   std::uint32_t server = core::Number(request.node);
-  const auto& call = request.call.emplace<core::ClientCall>(awaits_operator ? setup.driver->Look(0)
+  const std::uint64_t idle_key = setup.promises().are_tested() ? invariants::workloads::kUnusedKey : 0;
+  const auto& call = request.call.emplace<core::ClientCall>(awaits_operator ? setup.driver->Look(idle_key)
                                                                             : setup.driver->Next(draw, server));
   request.function.reset();
   request.node = core::NodeId{server};

@@ -12,6 +12,7 @@
 #include "tools/binding/catalog.h"
 #include "tools/programs/behaviour.h"
 #include "tools/programs/evidence.h"
+#include "tools/workloads/promises.h"
 #include "tools/workloads/workload_driver.h"
 
 namespace tools::programs {
@@ -28,6 +29,9 @@ struct Setup {
 
   std::uint32_t open_operations = 0;         // that the operator has yet to finish
   std::unique_ptr<WorkloadDriver> driver{};  // with `workload.model`
+  Promises own_promises{plan};               // without it
+
+  Promises& promises() { return driver ? driver->promises() : own_promises; }
 
   // The run announces these facts, so their invariants apply.
   template <class... F>

@@ -50,7 +50,7 @@ void FinalCalls::End(const core::ClientResult& result, bool is_answer, bool is_s
     if (succeeded_) changes_.pop_front();
     has_changed_ = changes_.empty();
     if (!has_changed_) return;
-    const std::vector<core::ClientCall> reads = generator_.FinalReads(FinalReadRules::KeysToRead(changed_));
+    const std::vector<core::ClientCall> reads = generator_.FinalReads(FinalReadRules::KeysToRead(changed_, kept_));
     reads_.assign(rules_.servers.size(), {reads.begin(), reads.end()});
     return;
   }

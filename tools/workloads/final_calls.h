@@ -32,8 +32,10 @@ class FinalCalls {
     core::Duration pause{};                 // the client waits this long before the next task
   };
 
-  FinalCalls(const invariants::workloads::Generator& generator, FinalReadRules::Times times)
-      : generator_(generator), rules_{times} {}
+  // The list of kept keys may still grow.
+  FinalCalls(const invariants::workloads::Generator& generator, const std::vector<std::uint64_t>& kept,
+             FinalReadRules::Times times)
+      : generator_(generator), kept_(kept), rules_{times} {}
 
   void AddServer(std::uint32_t node) { rules_.servers.push_back({core::NodeId{node}}); }
   // A fault has damaged the node's disk, so the node may refuse to serve.
@@ -53,6 +55,7 @@ class FinalCalls {
   std::optional<Task> NextRead(core::TrueTime now);
 
   const invariants::workloads::Generator& generator_;
+  const std::vector<std::uint64_t>& kept_;
   FinalReadRules rules_;
   std::vector<std::uint64_t> changed_;  // the key of each change
   std::uint64_t unused_key_ = 0;

@@ -5,13 +5,15 @@
 
 namespace tools {
 
-std::vector<std::uint64_t> FinalReadRules::KeysToRead(const std::vector<std::uint64_t>& changed) {
+std::vector<std::uint64_t> FinalReadRules::KeysToRead(const std::vector<std::uint64_t>& changed,
+                                                      const std::vector<std::uint64_t>& kept) {
   constexpr std::size_t kLatestKeys = 100;
   std::vector<std::uint64_t> keys;
   const auto add = [&](std::uint64_t key) {
     if (std::ranges::count(keys, key) == 0) keys.push_back(key);
   };
   for (auto key = changed.rbegin(); key != changed.rend() && keys.size() < kLatestKeys; ++key) add(*key);
+  std::ranges::for_each(kept, add);
   if (keys.empty()) add(0);  // one read still shows whether a server answers
   return keys;
 }

@@ -30,8 +30,10 @@ class FinalReadRules {
     std::optional<core::TrueTime> finished{};
   };
 
-  // `changed` has the key of each change, in their order. Returns the 100 latest keys, the latest first.
-  static std::vector<std::uint64_t> KeysToRead(const std::vector<std::uint64_t>& changed);
+  // `changed` has the key of each change, in their order. Returns the 100 latest keys, the latest first, and then the
+  // kept ones (promises.h).
+  static std::vector<std::uint64_t> KeysToRead(const std::vector<std::uint64_t>& changed,
+                                               const std::vector<std::uint64_t>& kept);
   // The client waits this long before its next read. `spent` is the time since the reads began.
   static core::Duration PauseAfter(bool succeeded, core::Duration spent);
 

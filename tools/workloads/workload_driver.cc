@@ -2,10 +2,12 @@
 
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "invariants/workloads/workload.h"
 #include "tools/histories/history_recorder.h"
 #include "tools/workloads/final_calls.h"
+#include "tools/workloads/promises.h"
 
 namespace tools {
 namespace {
@@ -28,43 +30,48 @@ class WorkloadDriver::State {
       : plan_(plan),
         options_(options),
         judge_(JudgeOf(plan.workload)),
-        generator_(judge_.workload->generate({plan.workload.clients, plan.workload.mix.keys, options.is_kafka})),
-        final_calls_(*generator_, TimesOfFinalCalls(plan, options, judge_.consistency)) {}
+        promises_(plan),
+        generator_(judge_.workload->generate(
+            {plan.workload.clients, plan.workload.mix.keys, options.is_kafka, promises_.are_tested()})),
+        final_calls_(*generator_, promises_.kept_keys(), TimesOfFinalCalls(plan, options, judge_.consistency)) {}
 
   [[nodiscard]] std::string_view invariant() const { return judge_.workload->invariant; }
 
   invariants::Monitor& Attach(invariants::internal::Seats& seats) {
     seats_ = &seats;
     monitor_ = std::ranges::find(seats.seats(), invariant(), &invariants::internal::Seats::Seat::name)->monitor.get();
-    TellMonitor(facts::kNobody, facts::WorkloadChosen{plan_.workload.model, plan_.workload.consistency});
+    TellMonitor(facts::kNobody,
+                facts::WorkloadChosen{plan_.workload.model, plan_.workload.consistency, plan_.workload.lease});
     return observer_;
   }
 
   core::ClientCall Next(const sim::RequestDraw& draw, std::uint32_t& server) {
     draw.client.pause.reset();
+    promises_.NoteFaults(draw);
     const core::RequestId id{core::ClientId{draw.self}, draw.client.sequence};
     if (!draw.client.probing) return Completed(draw.self, drawn_[id] = Draw(draw));
-    if (draw.self != 0 || judge_.missed) return Look();
+    if (draw.self != 0 || judge_.missed) return Probe(draw.self);
     std::optional<FinalCalls::Task> task = final_calls_.Next(seats_->now());
     latest_.reset();
     if (!task) {
       const facts::FinalReadsEnded ended{final_calls_.Missed()};
       TellMonitor(facts::kNobody, ended);
       judge_.missed = ended.missed;
-      return Look();
+      return Probe(draw.self);
     }
     draw.client.probing = false;
     draw.client.pause = task->pause;
     server = task->server.value_or(server);
     latest_ = {id, task->server.has_value(), task->is_final};
-    return task->server ? task->call : Completed(draw.self, task->call);
+    return task->server ? ByRules(draw.self, task->call) : Completed(draw.self, task->call);
   }
 
   void Begin(core::RequestId id, const core::ClientCall& call) {
-    const facts::CallBegan began{id, call, options_.owes_writes && latest_ && latest_->id == id && latest_->is_final};
-    TellMonitor(facts::kNobody, began);
-    judge_.ledger.On(began, seats_->now());
-    open_[id.client] = began;
+    const std::uint32_t client = core::Number(id.client);
+    generator_->Send(client, call);
+    for (core::ClientCall& implied : generator_->TakeImplied(client)) Record({id, std::move(implied)});
+    Record(open_[id.client] = {id, call, options_.owes_writes && latest_ && latest_->id == id && latest_->is_final});
+    promises_.NoteTried(call, seats_->now());
   }
 
   void End(core::RequestId id, const core::ClientResult& result, core::NodeId server, bool is_answer) {
@@ -74,18 +81,39 @@ class WorkloadDriver::State {
     TellMonitor(server, ended);
     const std::vector<std::uint32_t> places = judge_.ledger.On(server, ended, seats_->now());
     generator_->Learn(core::Number(id.client), open->second.call, result);
+    const bool is_ok = result.outcome == core::ClientResult::Outcome::kOk;
+    if (is_ok) promises_.NoteAcknowledged(open->second.call, server, seats_->now());
+    first_changes_.succeeded = is_ok && is_answer;
     open_.erase(open);
     if (latest_ && latest_->id == id)
       final_calls_.End(result, is_answer, latest_->is_read && IsStale(places.front()), seats_->now());
   }
 
-  [[nodiscard]] core::ClientCall Look() const { return generator_->FinalReads({0}).front(); }
+  [[nodiscard]] core::ClientCall Look(std::uint64_t key) const { return generator_->FinalReads({key}).front(); }
+
+  // After a failure the key's state is unknown, so the changes begin again with another key.
+  std::optional<core::ClientCall> NextBeforeStorm() {
+    auto& [calls, key, succeeded] = first_changes_;
+    if (std::exchange(succeeded, false)) {
+      calls.erase(calls.begin());
+    } else {
+      calls = generator_->Changes(++key);
+    }
+    if (calls.empty()) return std::nullopt;
+    generator_->Complete(0, calls.front());
+    return calls.front();
+  }
+
+  Promises& promises() { return promises_; }
 
   void Finish(sim::Report& report, RecordedHistory* history) const {
     for (sim::SentRequest& request : report.sent) {
       const auto drawn = drawn_.find({core::ClientId{request.client}, request.sequence});
       if (drawn != drawn_.end()) request.call = drawn->second;
     }
+    promises_.AddTo(report, [this](const Promises::FaultTimes& fault) {
+      return judge_.workload->count_kept(judge_.ledger.history(), fault);
+    });
     if (history != nullptr) *history = {judge_.ledger.history(), {}, invariant(), judge_.Decide().counterexample};
   }
 
@@ -103,7 +131,18 @@ class WorkloadDriver::State {
       state->TellMonitor(node, f);
       return state->judge_.On(node, f);
     }
+    // The supervisor of a program tells how its process has ended.
+    [[nodiscard]] invariants::Ruling On(core::NodeId /*node*/, const facts::Crashed& /*f*/) const {
+      if (!state->plan_.programs) state->promises_.NoteStop(Promises::Stop::kKill, state->seats_->now());
+      return invariants::Ruling::Noted();
+    }
     static core::Fingerprint fingerprint() { return {}; }
+  };
+  // Of the test for readiness.
+  struct FirstChanges {
+    std::vector<core::ClientCall> calls{};  // the first is in progress
+    std::uint64_t key = invariants::workloads::kUnusedKey;
+    bool succeeded = false;
   };
   // Of the final calls.
   struct Latest {
@@ -113,7 +152,8 @@ class WorkloadDriver::State {
 
   static invariants::workloads::Judge JudgeOf(const sim::WorkloadPlan& workload) {
     invariants::workloads::Judge judge;
-    static_cast<void>(judge.On(facts::kNobody, facts::WorkloadChosen{workload.model, workload.consistency}));
+    static_cast<void>(
+        judge.On(facts::kNobody, facts::WorkloadChosen{workload.model, workload.consistency, workload.lease}));
     return judge;
   }
 
@@ -122,6 +162,7 @@ class WorkloadDriver::State {
     const auto key = [&] { return draw.mix.hot.Happens(draw) ? 0 : draw(draw.mix.keys); };
     const auto reads = [&] { return draw.mix.reads.Happens(draw); };
     core::ClientCall call = generator_->Draw(draw.self, {draw, key, reads});
+    if (judge_.workload->covers_losses) promises_.Divert(call, [this] { return generator_->NewKey(); });
     if (!plan_.workload.sent || draw.client.replayed == 0) return call;
     return (*plan_.workload.sent)[draw.client.replayed - 1].call.value_or(call);
   }
@@ -130,6 +171,22 @@ class WorkloadDriver::State {
     final_calls_.Note(call);
     generator_->Complete(client, call);
     return call;
+  }
+
+  core::ClientCall ByRules(std::uint32_t client, core::ClientCall call) {
+    generator_->KeepRules(client, call);
+    return call;
+  }
+
+  // A dequeue with an unknown outcome would excuse the loss of a kept element.
+  core::ClientCall Probe(std::uint32_t client) {
+    const bool is_harmless = !promises_.are_tested() || Look(0).only_reads();
+    return ByRules(client, Look(is_harmless ? 0 : invariants::workloads::kUnusedKey));
+  }
+
+  void Record(const facts::CallBegan& began) {
+    TellMonitor(facts::kNobody, began);
+    judge_.ledger.On(began, seats_->now());
   }
 
   [[nodiscard]] bool IsStale(std::uint32_t place) const {
@@ -150,11 +207,14 @@ class WorkloadDriver::State {
   const sim::Plan& plan_;
   Options options_;
   invariants::workloads::Judge judge_;  // the clients' own record, beside that of the invariant
+  Promises promises_;
   std::unique_ptr<invariants::workloads::Generator> generator_;
+  FirstChanges first_changes_;
   FinalCalls final_calls_;
   invariants::internal::Seats* seats_ = nullptr;
   invariants::Monitor* monitor_ = nullptr;
-  invariants::internal::MonitorOf<Observer, facts::InCore, facts::DiskBetrayed> observer_{Observer{this}};
+  invariants::internal::MonitorOf<Observer, facts::InCore, facts::DiskBetrayed, facts::Crashed> observer_{
+      Observer{this}};
   std::map<core::RequestId, core::ClientCall> drawn_;  // during the storm
   std::map<core::ClientId, facts::CallBegan> open_;
   std::optional<Latest> latest_;
@@ -180,7 +240,9 @@ core::ClientCall WorkloadDriver::Ask(const sim::RequestDraw& draw, std::uint32_t
 void WorkloadDriver::End(core::RequestId id, const core::ClientResult& result, core::NodeId server, bool is_answer) {
   state_->End(id, result, server, is_answer);
 }
-core::ClientCall WorkloadDriver::Look(std::uint64_t /*key*/) const { return state_->Look(); }
+core::ClientCall WorkloadDriver::Look(std::uint64_t key) const { return state_->Look(key); }
+std::optional<core::ClientCall> WorkloadDriver::NextBeforeStorm() { return state_->NextBeforeStorm(); }
+Promises& WorkloadDriver::promises() { return state_->promises(); }
 void WorkloadDriver::Finish(sim::Report& report, RecordedHistory* history) const { state_->Finish(report, history); }
 
 }  // namespace tools

@@ -71,7 +71,7 @@ struct FactsForReader {
 
 class ClientsWorkload final : public Workload {
  public:
-  explicit ClientsWorkload(Setup& setup) : setup_(setup), plan_(setup.plan), reader_(setup.plan, setup.evidence) {
+  explicit ClientsWorkload(Setup& setup) : setup_(setup), plan_(setup.plan), reader_(setup) {
     if (plan_.workload.clients == 0) return;
     setup.evidence.WantWrite(plan_);
     if (AllMembersHeal(plan_)) setup.evidence.SetRoll({kWriteOperation});  // the final reads have asked each for a read
@@ -100,6 +100,9 @@ class ClientsWorkload final : public Workload {
     setup_.evidence.Begin({core::ClientId{draw.self}, draw.client.sequence}, task, after_healing);
   }
   void AtEnd(TellFact tell) override { reader_.TellMissed(tell); }
+  void Finish(sim::Report& report) override {
+    if (plan_.workload.clients > 0) reader_.CountPromises(report);
+  }
 
  private:
   Setup& setup_;

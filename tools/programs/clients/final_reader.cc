@@ -8,12 +8,22 @@
 
 namespace tools::programs {
 
+void FinalReader::On(core::NodeId /*client*/, const facts::Invoked& f) {
+  ledger_.On(f);
+  if (f.function == facts::Operation::kWrite) promises_.NoteTried({core::ClientCall::Function::kWrite, f.key}, f.at);
+}
+
+void FinalReader::On(core::NodeId /*client*/, const facts::Returned& f) {
+  if (const invariants::WriteLedger::Write* const write = ledger_.On(f))
+    promises_.NoteAcknowledged({core::ClientCall::Function::kWrite, write->key}, write->server, f.at);
+}
+
 void FinalReader::On(core::NodeId node, const facts::InCore& /*f*/) {
   if (!ServesClients(plan_, core::Number(node))) return;
   std::vector<std::uint64_t> written(ledger_.writes.size());
   std::ranges::transform(ledger_.writes, written.begin(), &invariants::WriteLedger::Write::key);
   rules_.servers.push_back({node});
-  unread_.push_back({FinalReadRules::KeysToRead(written)});
+  unread_.push_back({FinalReadRules::KeysToRead(written, promises_.kept_keys())});
 }
 
 // Clients begin at different servers, and keep their connections while their reads succeed.
@@ -66,8 +76,17 @@ void FinalReader::OnResult(Host& client, const Request& request, core::TrueTime 
     return;
   }
   client.Announce(read);
+  if (const auto* const source = ledger_.Source(read); source != nullptr && source->acknowledged)
+    read_back_[source->value] = *source->acknowledged;
   readers_[client.node() - plan_.nodes].succeeded = true;
   if (std::erase(unread.keys, request.key) > 0 && unread.keys.empty()) server.finished = client.now();
+}
+
+void FinalReader::CountPromises(sim::Report& report) const {
+  promises_.AddTo(report, [this](const Promises::FaultTimes& fault) {
+    return static_cast<std::uint64_t>(std::ranges::count_if(
+        read_back_, [&](const auto& write) { return write.second.time_since_epoch().count() <= fault.end; }));
+  });
 }
 
 std::size_t FinalReader::PlaceOf(core::NodeId server) const {

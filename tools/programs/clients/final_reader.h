@@ -4,6 +4,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
@@ -17,11 +18,11 @@ namespace tools::programs {
 
 class FinalReader {
  public:
-  FinalReader(const sim::Plan& plan, const EvidenceLog& evidence)
-      : plan_(plan), evidence_(evidence), readers_(plan.workload.clients) {}
+  explicit FinalReader(Setup& setup)
+      : plan_(setup.plan), evidence_(setup.evidence), promises_(setup.promises()), readers_(plan_.workload.clients) {}
 
-  void On(core::NodeId /*client*/, const facts::Invoked& f) { ledger_.On(f); }
-  void On(core::NodeId /*client*/, const facts::Returned& f) { ledger_.On(f); }
+  void On(core::NodeId client, const facts::Invoked& f);
+  void On(core::NodeId client, const facts::Returned& f);
   void On(core::NodeId /*node*/, const facts::DiskBetrayed& /*f*/) { betrayed_ = true; }
   void On(core::NodeId /*nobody*/, const facts::TimeToSettle& f) { aftermath_ = f.needed - plan_.settle_needed; }
   void On(core::NodeId node, const facts::InCore& f);
@@ -35,6 +36,7 @@ class FinalReader {
 
   [[nodiscard]] bool HasMissed() const;
   void TellMissed(TellFact tell) const;
+  void CountPromises(sim::Report& report) const;
 
  private:
   // The reads that a server has yet to serve.
@@ -53,7 +55,9 @@ class FinalReader {
 
   const sim::Plan& plan_;
   const EvidenceLog& evidence_;
+  Promises& promises_;
   invariants::WriteLedger ledger_;
+  std::map<std::uint64_t, core::TrueTime> read_back_;  // by value: when its write was acknowledged
   FinalReadRules rules_;
   std::vector<Unread> unread_;  // by server
   std::vector<Reader> readers_;

@@ -95,7 +95,7 @@ void SetTimes(const collector::Traffic& traffic, sim::Plan& plan) {
 
 class PipelineWorkload final : public Workload {
  public:
-  explicit PipelineWorkload(Setup& setup) : plan_(setup.plan) {
+  explicit PipelineWorkload(Setup& setup) : plan_(setup.plan), promises_(setup.promises()) {
     const collector::Traffic& traffic = *setup.job.traffic;
     Configure(traffic);
     pipeline_.evidence = &setup.evidence;
@@ -120,6 +120,7 @@ class PipelineWorkload final : public Workload {
       spans.read += recorded.batch.spans().size();
     for (const auto& [kind, text] : pipeline_.troubles) report.notes.push_back({"cluster.programs", text});
     if (report.simulated >= plan_.storm && spans.emitted > 0) AddHint(report);
+    promises_.AddTo(report);
   }
 
  private:
@@ -153,6 +154,7 @@ class PipelineWorkload final : public Workload {
   }
 
   sim::Plan& plan_;
+  const Promises& promises_;
   Pipeline pipeline_;
   PipelineTally tally_;
   PipelineObserver observer_{PipelineCounter{&tally_}};

@@ -5,7 +5,9 @@
 #include "tools/programs/workload.h"
 
 #include <algorithm>
+#include <map>
 #include <memory>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -19,6 +21,7 @@
 #include "tools/programs/maelstrom/member.h"
 #include "tools/programs/maelstrom/services.h"
 #include "tools/programs/maelstrom/spread_meter.h"
+#include "tools/workloads/final_read_rules.h"
 
 namespace tools::programs {
 namespace maelstrom {
@@ -71,11 +74,24 @@ template <class Record>
 using RecorderOf = invariants::internal::MonitorOf<Recorder<Record>, Call, facts::OperationEnded>;
 
 struct CallRecord {
-  invariants::workloads::Ledger ledger;
+  Promises& promises;
+  const sim::Plan& plan;
+  invariants::workloads::Ledger ledger{};
+  std::map<core::RequestId, core::ClientCall> open{};
+  std::set<std::uint64_t> read_back{};  // the keys that were read after healing
 
-  void On(const Call& f, core::TrueTime now) { ledger.On(invariants::AsCall(f), now); }
+  void On(const Call& f, core::TrueTime now) {
+    const facts::CallBegan began = invariants::AsCall(f);
+    ledger.On(began, now);
+    promises.NoteTried(open[f.request] = began.call, now);
+  }
   void On(core::NodeId node, const facts::OperationEnded& f, core::TrueTime now) {
-    ledger.On(node, invariants::AsCall(f), now);
+    const std::uint32_t place = ledger.On(node, invariants::AsCall(f), now).front();
+    const core::ClientCall call = open.extract(f.request).mapped();
+    if (f.outcome != Outcome::kOk) return;
+    promises.NoteAcknowledged(call, node, now);
+    if (call.only_reads() && ledger.history().operations[place].called_ns >= plan.storm.count())
+      read_back.insert(call.key);
   }
 };
 
@@ -126,7 +142,7 @@ class MaelstromWorkload final : public Workload {
     if (kind.object == Object::kSet) setup.Announces<facts::ServesSet>();
     if (kind.object == Object::kCounter) setup.Announces<facts::ServesCounter>();
     if (kind.object == Object::kRegisters) setup.Announces<facts::ServesRegisters>();
-    if (setup.job.history == nullptr || kind.model.empty()) return;
+    if (kind.model.empty()) return;
     calls_.ledger = invariants::workloads::Ledger(consistency::FindModel(kind.model)->kind);
     setup.observers.push_back(&recorder_);
   }
@@ -144,6 +160,7 @@ class MaelstromWorkload final : public Workload {
         request.call.emplace<Call>(Call{{core::ClientId{draw.self}, draw.client.sequence}, FunctionOf(request, draw)});
     EvidenceLog::Task task{OperationName(call.function), core::Number(request.node), request.key};
     if (!after_healing && !setup_.plan.workload.sticky) task.member = Spread(task.member);
+    if (kind_.object == Object::kRegisters) ReadBack(task, draw);
     if (!kind_.eventual()) task = setup_.evidence.Steer(task, draw);
     for (const Function function : {Function::kRead, Function::kWrite, Function::kCas}) {
       if (task.operation == OperationName(function)) call.function = function;
@@ -170,9 +187,26 @@ class MaelstromWorkload final : public Workload {
         spread.between_reads};
     if (setup_.job.history != nullptr && kind_.object != Object::kModel)
       *setup_.job.history = {calls_.ledger.history(), {}};
+    if (kind_.object == Object::kIds) calls_.promises.AddTo(report);
+    if (kind_.model.empty() || kind_.object == Object::kModel) return;
+    calls_.promises.AddTo(report, [this](const Promises::FaultTimes& fault) {
+      return invariants::workloads::FindWorkload(kind_.model)->count_kept(calls_.ledger.history(), fault);
+    });
   }
 
  private:
+  // Before its probe, client 0 reads each kept key. Linearizability needs that through only one node.
+  void ReadBack(EvidenceLog::Task& task, const sim::RequestDraw& draw) {
+    draw.client.pause.reset();
+    const std::vector<std::uint64_t>& kept = calls_.promises.kept_keys();
+    const auto unread =
+        std::ranges::find_if(kept, [this](std::uint64_t key) { return !calls_.read_back.contains(key); });
+    if (draw.self != 0 || !draw.client.probing || unread == kept.end()) return;
+    draw.client.probing = false;
+    draw.client.pause = FinalReadRules::PauseAfter(std::exchange(last_read_back_, *unread) != *unread, {});
+    task = {kReadOperation, task.member, *unread};
+  }
+
   void CompleteForModel(Request& request, const sim::RequestDraw& draw) {
     if (!draw.client.probing && !setup_.plan.workload.sticky)
       request.node = core::NodeId{Spread(core::Number(request.node))};
@@ -208,8 +242,9 @@ class MaelstromWorkload final : public Workload {
   const WorkloadKind& kind_;
   Router router_;
   std::vector<std::uint64_t> asked_ = std::vector<std::uint64_t>(router_.members());  // during the storm
-  CallRecord calls_;
+  CallRecord calls_{setup_.own_promises, setup_.plan};
   RecorderOf<CallRecord> recorder_{Recorder<CallRecord>{&calls_}};
+  std::optional<std::uint64_t> last_read_back_;
   SpreadMeter spread_;
   RecorderOf<SpreadMeter> measuring_{Recorder<SpreadMeter>{&spread_}};
   std::uint64_t operations_ = 0;

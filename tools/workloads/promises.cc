@@ -1,0 +1,153 @@
+#include "tools/workloads/promises.h"
+
+#include <algorithm>
+#include <array>
+#include <memory>
+#include <utility>
+
+#include "sim/promise_counts.h"
+
+namespace tools {
+namespace {
+
+using CallFunction = core::ClientCall::Function;
+
+// Each kept key costs a final read through each server. So the more there are, the fewer are added. Up to these totals:
+constexpr std::size_t kMostAtFirst = 8;     // the first changes, until one is alone on its key
+constexpr std::size_t kMostInPlenty = 24;   // the latest change of each server, and at a stop the latest few of all
+constexpr std::size_t kMostAtWindows = 48;  // the latest change when a fault begins or ends
+constexpr std::size_t kMostAtStops = 200;   // the latest change when a process ends
+constexpr std::size_t kLatestFew = 3;
+
+template <class Call, class Visit>
+void ForEachKey(Call& call, const Visit& visit) {
+  if (!call.has_steps()) visit(call.function, call.key);
+  for (auto& step : call.steps) visit(step.function, step.key);
+}
+
+// A dequeue or a release ends a promise.
+bool Stores(CallFunction function) {
+  constexpr std::array kOthers{CallFunction::kRead, CallFunction::kDequeue, CallFunction::kRelease,
+                               CallFunction::kPoll, CallFunction::kCommit,  CallFunction::kCommitted};
+  return std::ranges::count(kOthers, function) == 0;
+}
+
+bool MakesPromise(const core::ClientCall& call) {
+  return call.has_steps() ? std::ranges::any_of(call.steps, Stores, &core::ClientCall::Step::function)
+                          : Stores(call.function);
+}
+
+std::uint64_t CountUntil(const std::vector<core::Duration>& times, core::Duration end) {
+  return static_cast<std::uint64_t>(std::ranges::upper_bound(times, end) - times.begin());
+}
+
+// Servers that need no packet across a partition have still withstood it.
+bool HasStruck(const std::string& kind, const sim::Plan& plan, const sim::Report& report) {
+  const auto fault = std::ranges::find(report.faults, kind, &sim::FaultReport::kind);
+  if (fault == report.faults.end()) return false;
+  return fault->effects > 0 ||
+         (plan.nodes > 1 && sim::FaultKinds()[static_cast<std::size_t>(sim::FindFaultKind(kind))]->cuts_links);
+}
+
+}  // namespace
+
+Promises::Promises(const sim::Plan& plan)
+    : plan_(plan),
+      are_tested_(plan.workload.tests_promises && (plan.windows || !plan.faults.empty())),
+      last_register_(plan.workload.mix.keys) {}
+
+void Promises::NoteFaults(const sim::RequestDraw& draw) {
+  if (std::exchange(fault_changes_, draw.fault_changes) != draw.fault_changes) KeepLatest(kMostAtWindows);
+}
+
+void Promises::NoteStop(Stop stop, core::TrueTime now) {
+  if (stop != Stop::kNone) stops_[stop].push_back(now.time_since_epoch());
+  for (std::size_t age = 1; age <= std::min(kLatestFew, latest_.size()); ++age)
+    Keep(latest_[latest_.size() - age], kMostInPlenty);
+  KeepLatest(kMostAtStops);
+}
+
+void Promises::KeepLatest(std::size_t most) {
+  if (latest_.empty()) return;
+  for (const auto& [server, key] : std::exchange(latest_of_servers_, {})) Keep(key, kMostInPlenty);
+  Keep(latest_.back(), most);
+}
+
+void Promises::Keep(std::uint64_t key, std::size_t most) {
+  if (kept_.size() < most && std::ranges::count(kept_, key) == 0) kept_.push_back(key);
+}
+
+void Promises::Divert(core::ClientCall& call, absl::FunctionRef<std::uint64_t()> new_key) {
+  const auto in_use = [&](std::uint64_t drawn) {
+    const auto found = diverted_.find(drawn);
+    return found == diverted_.end() ? drawn : found->second;
+  };
+  ForEachKey(call, [&](CallFunction function, std::uint64_t key) {
+    if (function == CallFunction::kRead || std::ranges::count(kept_, in_use(key)) == 0) return;
+    diverted_[key] = new_key();
+  });
+  ForEachKey(call, [&](CallFunction /*function*/, std::uint64_t& key) { key = in_use(key); });
+}
+
+std::uint64_t Promises::KeyOfRegister(std::uint64_t drawn, facts::Operation operation) {
+  core::ClientCall call{operation == facts::Operation::kRead ? CallFunction::kRead : CallFunction::kWrite, drawn};
+  Divert(call, [this] { return ++last_register_; });
+  return call.key;
+}
+
+void Promises::NoteTried(const core::ClientCall& call, core::TrueTime now) {
+  if (!are_tested_) return;
+  if (MakesPromise(call)) tried_.push_back(now.time_since_epoch());
+  ForEachKey(call, [&](CallFunction function, std::uint64_t key) {
+    if (!has_sure_promise_ && function != CallFunction::kRead) ++tries_[key];
+  });
+}
+
+// Another change of the same key may be on its way, or may have an unknown outcome. It could still cover a loss.
+void Promises::NoteAcknowledged(const core::ClientCall& call, core::NodeId server, core::TrueTime now) {
+  if (!are_tested_ || !MakesPromise(call)) return;
+  acknowledged_.push_back(now.time_since_epoch());
+  ForEachKey(call, [&](CallFunction function, std::uint64_t key) {
+    if (!Stores(function)) return;
+    latest_.push_back(latest_of_servers_[server] = key);
+    if (has_sure_promise_) return;
+    Keep(key, kMostAtFirst);
+    has_sure_promise_ = tries_[key] == 1 || kept_.size() >= kMostAtFirst;
+  });
+}
+
+// The latest comes first. A fault that stops no process, such as a partition, also tests the changes during it.
+std::vector<Promises::Fault> Promises::HarshestFaults(const sim::Report& report) const {
+  constexpr std::array kStopNames{"", "the shutdown", "the crash", "the power failure"};
+  std::vector<Fault> faults;
+  if (!stops_.empty()) {
+    const auto& [stop, times] = *stops_.rbegin();
+    for (const core::Duration time : times) faults.push_back({kStopNames[static_cast<std::size_t>(stop)], time, time});
+  }
+  for (const sim::FaultWindow& window : report.windows) {
+    if (stops_.empty() && HasStruck(window.kind, plan_, report))
+      faults.push_back({"the end of the fault " + window.kind, window.begin, std::min(window.end, plan_.storm)});
+  }
+  std::ranges::stable_sort(faults, std::greater(), &Fault::end);
+  return faults;
+}
+
+void Promises::AddTo(sim::Report& report, absl::FunctionRef<std::uint64_t(const FaultTimes&)> count_kept) const {
+  if (!are_tested_ || report.violation || !report.cut_short.empty()) return;
+  for (const auto& [name, begin, end] : HarshestFaults(report)) {
+    const std::uint64_t acknowledged = CountUntil(acknowledged_, end);
+    const std::uint64_t kept =
+        acknowledged == 0 ? 0 : count_kept({begin.count(), end.count(), std::max(end, plan_.storm).count()});
+    CHECK(kept <= acknowledged);
+    if (kept == 0 && report.promises) continue;
+    report.promises = std::make_shared<sim::PromiseCounts>(
+        sim::PromiseCounts{name, end, CountUntil(tried_, end), acknowledged, kept});
+    if (kept > 0) return;
+  }
+}
+
+void Promises::AddTo(sim::Report& report) const {
+  AddTo(report, [this](const FaultTimes& fault) { return CountUntil(acknowledged_, core::Duration{fault.end}); });
+}
+
+}  // namespace tools

@@ -1,0 +1,79 @@
+// Promises: keeps some acknowledged changes from before each fault untouched, and counts those that outlast it.
+//
+// Later writes would cover a loss. So the first changes of a run, and the latest ones at each fault, keep their keys
+// until the final reads. The load goes on with new keys. With `keys: 1`:
+//
+//   drawn      sent
+//   write k0   write k0   it is acknowledged, so k0 is kept
+//   write k0   write k2   it is acknowledged, and then the power fails, so k2 is kept
+//   read k0    read k2
+//   write k0   write k3
+//
+// A run needs a kept promise from before a fault of its harshest kind. A pause after the first write does not make up
+// for a power failure before it.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <vector>
+
+#include "absl/functional/function_ref.h"
+#include "invariants/workloads/workload.h"
+#include "sim/fault.h"
+#include "sim/report.h"
+#include "sim/workload.h"
+
+namespace tools {
+
+class Promises {
+ public:
+  using FaultTimes = invariants::workloads::FaultTimes;
+  using Stop = sim::FaultTraits::Stop;
+
+  explicit Promises(const sim::Plan& plan);
+
+  // False if the run has no faults, or comes from an old seed file. Nothing is kept or counted then.
+  [[nodiscard]] bool are_tested() const { return are_tested_; }
+  [[nodiscard]] const std::vector<std::uint64_t>& kept_keys() const { return kept_; }
+
+  // A client is about to choose its next call.
+  void NoteFaults(const sim::RequestDraw& draw);
+  // A server's process has ended. With Stop::kNone, it did so by itself.
+  void NoteStop(Stop stop, core::TrueTime now);
+  // Gives a drawn call the keys that are in use now, so that it changes no kept one.
+  void Divert(core::ClientCall& call, absl::FunctionRef<std::uint64_t()> new_key);
+  // Likewise for a register. Its new keys begin above `workload.keys`, which is the key that tests for readiness.
+  std::uint64_t KeyOfRegister(std::uint64_t drawn, facts::Operation operation);
+  void NoteTried(const core::ClientCall& call, core::TrueTime now);
+  void NoteAcknowledged(const core::ClientCall& call, core::NodeId server, core::TrueTime now);
+
+  // Sets `report.promises` if a fault has had an effect.
+  void AddTo(sim::Report& report, absl::FunctionRef<std::uint64_t(const FaultTimes&)> count_kept) const;
+  // For a workload whose invariant judges every acknowledged change, since none can cover another.
+  void AddTo(sim::Report& report) const;
+
+ private:
+  struct Fault {
+    std::string name;
+    core::Duration begin{}, end{};
+  };
+
+  void Keep(std::uint64_t key, std::size_t most);
+  void KeepLatest(std::size_t most);
+  [[nodiscard]] std::vector<Fault> HarshestFaults(const sim::Report& report) const;
+
+  const sim::Plan& plan_;
+  bool are_tested_;
+  std::vector<std::uint64_t> kept_;
+  std::map<std::uint64_t, std::uint64_t> diverted_;  // from a drawn key to the one in use
+  std::uint64_t last_register_;
+  std::vector<std::uint64_t> latest_;                        // the keys of the acknowledged changes
+  std::map<core::NodeId, std::uint64_t> latest_of_servers_;  // each server's last one since the last fault
+  std::map<std::uint64_t, std::uint64_t> tries_;             // by key, until `has_sure_promise_`
+  bool has_sure_promise_ = false;                            // a kept key has had no other change
+  std::uint32_t fault_changes_ = 0;
+  std::vector<core::Duration> tried_, acknowledged_;  // the times of all changes
+  std::map<Stop, std::vector<core::Duration>> stops_;
+};
+
+}  // namespace tools
