@@ -138,7 +138,11 @@ void ClientProgram::OnLine(std::string_view line) {
   if (task.id.sequence == 0) {
     first_writes_.ended = host().now();
     first_writes_.error = "the client's last error is \"" + Excerpt(reply.error, kLongestRemark) + '"';
-    if (reply.ok() && task.heard_from) first_writes_.error.reset();
+    const bool needs_more = EndFirst(task, reply);
+    if (!reply.ok() || !task.heard_from) return;
+    --first_writes_.count;  // a lock may belong to the connection, so its release goes to the same server
+    first_writes_.error = "the server answers, but denies the change";
+    if (!needs_more) first_writes_.error.reset();
     return;
   }
   if (reply.ok() && task.heard_from) host().Replied(*task.heard_from, task.request.ReadOrWrite());

@@ -41,8 +41,10 @@ class ClientProgram : public LineProgram {
     std::optional<std::uint32_t> heard_from{};
   };
 
-  // Returns the request whose success shows that the servers are ready. It gets the id 0, and the history omits it.
-  [[nodiscard]] virtual Request FirstRequest() const = 0;
+  // Returns the next request that tests whether the servers are ready. It gets the id 0.
+  virtual Request FirstRequest() = 0;
+  // That request has its result. Returns whether another one must succeed before the servers count as ready.
+  virtual bool EndFirst(const Task& /*task*/, const Reply& /*reply*/) { return false; }
   // The task is about to be sent. Returns the workload's fields of its line, such as `"f":"read","key":3`.
   virtual std::string Begin(const Task& task) = 0;
   // A server has sent data to the client during the task.
@@ -58,7 +60,7 @@ class ClientProgram : public LineProgram {
 
  private:
   struct FirstWrites {
-    std::uint32_t count = 0;
+    std::uint32_t count = 0;  // of the servers that were tried
     core::TrueTime ended{};
     std::optional<std::string> error = "the client printed no result";
   };

@@ -21,9 +21,7 @@ class RegisterClient final : public ClientProgram {
 
  private:
   // The workload never uses this key.
-  [[nodiscard]] Request FirstRequest() const override {
-    return {facts::Operation::kWrite, plan().workload.mix.keys, 1};
-  }
+  Request FirstRequest() override { return {facts::Operation::kWrite, plan().workload.mix.keys, 1}; }
 
   std::string Begin(const Task& task) override {
     const Request& request = task.request;

@@ -1,4 +1,5 @@
 // Servers with client programs that perform the calls of `workload.model` (docs/servers/workloads.md has their lines).
+#include <optional>
 #include <string>
 #include <utility>
 
@@ -33,11 +34,27 @@ class ModelClient final : public ClientProgram {
     return text;
   }
 
-  [[nodiscard]] Request FirstRequest() const override { return {.call = driver_.Look(0)}; }
+  // Seed files from before 0.3.0 tested by a read, which their history omits.
+  [[nodiscard]] bool IsReadyAfterRead() const {
+    return plan().programs->machines.front().kernel.edition < 3 && driver_.Look(0).function != Function::kDequeue;
+  }
+
+  Request FirstRequest() override {
+    if (IsReadyAfterRead()) return {.call = driver_.Look(0)};
+    if (!next_first_) next_first_ = driver_.NextBeforeStorm();
+    return {.call = *std::exchange(next_first_, std::nullopt)};
+  }
+
+  bool EndFirst(const Task& task, const Reply& reply) override {
+    if (IsReadyAfterRead()) return false;
+    driver_.End(task.id, result_, reply.node, task.heard_from.has_value());
+    next_first_ = driver_.NextBeforeStorm();
+    return next_first_.has_value();
+  }
 
   std::string Begin(const Task& task) override {
     const core::ClientCall& call = CallOf(task);
-    if (task.id.sequence != 0) driver_.Begin(task.id, call);
+    if (task.id.sequence != 0 || !IsReadyAfterRead()) driver_.Begin(task.id, call);
     result_ = {};
     value_ = Value::kMissing;
     return absl::StrCat(R"("f":")", std::string(core::ClientCall::NameOf(call.function)), R"(",)", ArgumentsOf(call));
@@ -112,6 +129,7 @@ class ModelClient final : public ClientProgram {
   enum class Value : std::uint8_t { kMissing, kNull, kTrue, kFalse, kData };
 
   WorkloadDriver& driver_;
+  std::optional<core::ClientCall> next_first_;
   core::ClientResult result_;  // of the current task
   Value value_ = Value::kMissing;
 };

@@ -166,7 +166,8 @@ void CountFromStorm(sim::Report& report, consistency::History& history) {
   for (sim::FaultWindow& window : report.windows) sim::programs::Shift(window, -began);
   for (sim::SentRequest& request : report.sent) request.at -= began;
   for (consistency::Operation& operation : history.operations) {
-    if (Duration{operation.returned_ns} >= began) operation.returned_ns -= began.count();
+    if (operation.returned_ns >= 0)
+      operation.returned_ns = std::max<std::int64_t>(operation.returned_ns - began.count(), 0);
   }
   sim::Violation& violation = *report.violation;
   violation.time = std::max(violation.time - began, Duration{});
