@@ -179,7 +179,7 @@ int RunSession::Run() {
 }
 
 void RunSession::Hear(const sim::Report& report) {
-  Worsen(ExitCodeOf(plan_, report));
+  if (!many() || !IsUntested(report)) Worsen(ExitCodeOf(plan_, report));
   summary_.Add(report);
   settle_asked_for_ = std::max(settle_asked_for_, SettleAskedFor(report));
   if (!first_) first_ = report;
@@ -232,6 +232,7 @@ void RunSession::ShowProgress() {
 
 // `pooled` allows one run to make no checks of an invariant, or to lose every span, but not all runs. Empty: no doubt.
 std::string RunSession::DoubtAboutPool() const {
+  if (many() && summary_.untested > 0 && summary_.tested == 0) return "the faults tested no promise in any run";
   if (!plan_.pooled || !many() || summary_.violated + summary_.excused >= summary_.runs) return "";
   if (summary_.lost_all == summary_.runs) return "every run lost spans, and stored none";
   const std::vector<std::string> unchecked = summary_.NeverChecked();

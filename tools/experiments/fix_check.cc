@@ -8,6 +8,7 @@
 
 #include "invariants/traits.h"
 #include "sim/programs/plan.h"
+#include "sim/promise_counts.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
@@ -62,12 +63,21 @@ core::Duration DelayOf(std::uint64_t seed) {
 // Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop.
 std::string WhyUntested(const sim::Report& report, const std::string& monitor) {
   if (report.violation) return "a violation ended the run";
-  if (const sim::Shortfall* whole = ShortfallOf(report, "")) return whole->text;
+  for (const sim::Shortfall& shortfall : report.shortfalls) {
+    if (shortfall.monitor.empty() && !shortfall.untested) return shortfall.text;
+  }
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
   if (own == report.monitors.end()) return report.as_expected ? "" : monitor + ": not applicable";
   if (own->outcome == sim::Outcome::kHolds || own->no_occasion || (report.as_expected && !report.excused.empty()))
     return "";
   return monitor + ": " + own->explanation;
+}
+
+// A finding may need no promise. But if a shrunk file makes a change before its fault, a slower start must not pass for
+// the fix of a wrong read.
+bool MissesPromise(const sim::Plan& plan, const sim::Report& report, const std::string& monitor) {
+  return plan.workload.sent && invariants::HasTraits(monitor, invariants::kOfReadValues) && report.promises &&
+         report.promises->tried > 0 && report.promises->acknowledged == 0;
 }
 
 struct Trial {
@@ -99,6 +109,10 @@ class Checker {
           invariants::HasTraits(trial.violation->monitor, invariants::kOfHealedCore))
         continue;
       if (!report.ok() || report->violation || !report->cut_short.empty()) break;
+      if (MissesPromise(form.scenario.plan, *report, monitor_)) {
+        trial.doubt = "no change was acknowledged before " + report->promises->fault;
+        break;
+      }
       trial.misses_trigger = MissesTrigger(*report);
       // Only a trigger is worth the longest storm. A fix may remove its event, so that run counts even without it.
       if (is_extended ? !trial.doubt.empty() || !trial.misses_trigger : trial.doubt.empty() && !trial.misses_trigger)

@@ -84,6 +84,8 @@ void Summary::Add(const sim::Report& report) {
     AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
   lost_all += LostAllItKept(report) ? 1 : 0;
+  tested += IsTested(report) ? 1 : 0;
+  untested += IsUntested(report) ? 1 : 0;
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);

@@ -5,7 +5,9 @@
 #include <utility>
 
 #include "invariants/traits.h"
+#include "protocols/core/text.h"
 #include "sim/fault.h"
+#include "sim/promise_counts.h"
 #include "tools/binding/backstops.h"
 #include "tools/programs/demands.h"
 #include "tools/support/exit_code.h"
@@ -103,6 +105,13 @@ void AddMissingEvidence(const sim::Report& report, const programs::Demands& dema
   }
 }
 
+std::string WhyNoPromiseWasTested(const sim::PromiseCounts& counts, const programs::Demands& demands) {
+  const std::string before = core::Texts(" before ", counts.fault, " at ", core::TrueTime{counts.at});
+  if (counts.acknowledged > 0) return "the faults tested no promise: no later result showed a change from" + before;
+  return "the faults tested no promise: no change was acknowledged" + before + "; " +
+         (demands.may_await_ready ? "give the program `ready {}`, or " : "") + "let a fault come after a change";
+}
+
 std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Report& report) {
   if (!report.cut_short.empty()) return {{"", report.cut_short, true}};
   const programs::Demands demands = programs::DemandsOf(plan, report);
@@ -121,6 +130,8 @@ std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Repor
   AddMissingEvidence(report, demands, shortfalls);
   if (demands.needs_effect && shortfalls.empty() && NothingStruck(plan, report, demands))
     shortfalls.push_back({"", "no fault had an effect"});
+  if (shortfalls.empty() && report.promises && report.promises->kept == 0)
+    shortfalls.push_back({.monitor = "", .text = WhyNoPromiseWasTested(*report.promises, demands), .untested = true});
   return shortfalls;
 }
 
@@ -179,6 +190,17 @@ const sim::Shortfall* ShortfallOf(const sim::Report& report, const std::string& 
 
 bool IsWaived(const sim::Report& report, const sim::MonitorReport& monitor) {
   return monitor.no_occasion && ShortfallOf(report, monitor.name) == nullptr;
+}
+
+bool IsUntested(const sim::Report& report) {
+  return !report.as_expected && !report.missed && !report.shortfalls.empty() &&
+         std::ranges::all_of(report.shortfalls, &sim::Shortfall::untested);
+}
+
+bool IsTested(const sim::Report& report) {
+  const auto has_struck = [](const sim::FaultReport& fault) { return fault.effects > 0; };
+  if (report.outcome != sim::Outcome::kHolds) return report.violation.has_value();
+  return report.promises || std::ranges::any_of(report.faults, has_struck);
 }
 
 bool LostAllItKept(const sim::Report& report) {

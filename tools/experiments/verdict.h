@@ -63,4 +63,8 @@ inline bool Violates(const absl::StatusOr<sim::Report>& report, const std::strin
 void Excuse(const std::string& why, sim::Report& report);
 void ExcuseService(const std::string& why, sim::Report& report);
 
+// The run is inconclusive only because its faults tested no promise. That fails many runs only if none is tested.
+bool IsUntested(const sim::Report& report);
+bool IsTested(const sim::Report& report);
+
 }  // namespace tools

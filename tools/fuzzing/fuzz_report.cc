@@ -222,7 +222,8 @@ int CodeOf(const FuzzResults& results) {
 
 int CodeWithoutViolations(const FuzzResults& results) {
   // As in `run`, an inconclusive run is not a success. Runs that need not make progress count as expected.
-  const std::uint64_t told = results.as_expected + results.violated + results.missed;
+  std::uint64_t told = results.as_expected + results.violated + results.missed;
+  for (const auto& [target, runs] : results.untested) told += results.tested.contains(target) ? runs : 0;
   return results.runs == 0 || told < results.runs || !results.UselessTargets().empty() ? kInconclusive : kAsExpected;
 }
 
@@ -237,6 +238,11 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   for (const std::string& target : results.UselessTargets()) {
     text += "  " + style.Doubtful("no evidence") + " " + scenarios::Printable(target) +
             " lost spans and stored none, in each run that passed\n";
+  }
+  for (const auto& [target, runs] : results.untested) {
+    text += "  untested    " + Count(runs, "run") + " of " + scenarios::Printable(target) +
+            ": the faults tested no promise" +
+            (results.tested.contains(target) ? "\n" : style.Doubtful(", nor did they in any other run") + "\n");
   }
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
@@ -289,6 +295,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   }
   if (const auto useless = results.UselessTargets(); !useless.empty()) WriteNames(out, "lost_every_span", useless);
   if (results.decided_too_early > 0) out.Whole("decided_too_early", results.decided_too_early);
+  if (!results.untested.empty()) out.Whole("untested", results.UntestedRuns());
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -83,11 +83,16 @@ void PrintTargets(const FuzzResults& results, Proto& proto) {
     added.set_runs(canary.runs);
     added.set_found(canary.found);
   }
-  for (const auto& [target, runs] : results.lost_all) {
-    auto& added = *proto.add_lost_all();
-    added.set_name(target);
-    added.set_runs(runs);
-  }
+  const auto write = [](const std::map<std::string, std::uint64_t>& by_target, auto& cells) {
+    for (const auto& [target, runs] : by_target) {
+      auto& added = *cells.Add();
+      added.set_name(target);
+      added.set_runs(runs);
+    }
+  };
+  write(results.lost_all, *proto.mutable_lost_all());
+  write(results.untested, *proto.mutable_untested());
+  write(results.tested, *proto.mutable_tested());
 }
 
 void PrintAssertions(const sim::AssertionCounts& counts, Proto& proto) {
@@ -129,6 +134,8 @@ void ParseTargets(const Proto& proto, FuzzResults& results) {
   }
   for (const auto& one : proto.canary()) results.canaries[{one.target(), one.monitor()}] = {one.runs(), one.found()};
   for (const auto& one : proto.lost_all()) results.lost_all[one.name()] = one.runs();
+  for (const auto& one : proto.untested()) results.untested[one.name()] = one.runs();
+  for (const auto& one : proto.tested()) results.tested[one.name()] = one.runs();
 }
 
 }  // namespace
@@ -176,6 +183,8 @@ void FuzzResults::AddToTarget(const std::string& target, const std::string& expe
     traits[{target, ""}].Add(report);
     if (LostAllItKept(report)) ++lost_all[target];
   }
+  if (IsUntested(report)) ++untested[target];
+  if (IsTested(report)) ++tested[target];
   if (expected.empty()) return;
   Canary& canary = canaries[{target, expected}];
   ++canary.runs;
@@ -189,6 +198,12 @@ std::vector<std::string> FuzzResults::UselessTargets() const {
     if (lossy > 1 && passed != traits.end() && passed->second.runs == lossy) useless.push_back(target);
   }
   return useless;
+}
+
+std::uint64_t FuzzResults::UntestedRuns() const {
+  std::uint64_t sum = 0;
+  for (const auto& [target, its_runs] : untested) sum += its_runs;
+  return sum;
 }
 
 std::vector<std::uint64_t> FuzzResults::Shrunk(const Kind& kind) const {
@@ -404,6 +419,8 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
     sum = {sum.runs + canary.runs, sum.found + canary.found};
   }
   for (const auto& [target, runs] : b.lost_all) joined.lost_all[target] += runs;
+  for (const auto& [target, runs] : b.untested) joined.untested[target] += runs;
+  for (const auto& [target, runs] : b.tested) joined.tested[target] += runs;
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
   KeepFirstOfEachKind(joined);

@@ -38,6 +38,8 @@ Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
       .withstands_cuts = !report.programs->evidence.empty() && plan.nodes > 1,
       .judges_effects = true,
       .needs_effect = !plan.pooled && (plan.typed_faults > 0 || std::ranges::none_of(plan.faults, is_aimed))};
+  demands.may_await_ready =
+      report.requests && plan.programs && !plan.programs->awaits_ready && plan.programs->maelstrom.empty();
   for (const sim::programs::Evidence& evidence : report.programs->evidence) {
     if (evidence.missing())
       demands.missing.push_back({MissingText(evidence), evidence.kind != sim::programs::Evidence::Kind::kOperation});

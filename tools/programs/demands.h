@@ -20,7 +20,8 @@ struct Demands {
   bool withstands_cuts = false;
   // Faults without effect are a shortfall of the whole run, not of an invariant that waits for one.
   bool judges_effects = false;
-  bool needs_effect = false;  // false: a swarm has aimed at actions that it could not know
+  bool needs_effect = false;     // false: a swarm has aimed at actions that it could not know
+  bool may_await_ready = false;  // `ready {}` would make the faults wait for a first write
 };
 
 Demands DemandsOf(const sim::Plan& plan, const sim::Report& report);

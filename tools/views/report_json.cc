@@ -4,6 +4,7 @@
 
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
+#include "sim/promise_counts.h"
 #include "tools/experiments/verdict.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/monitor_json.h"
@@ -164,6 +165,15 @@ void Write(const std::vector<sim::Shortfall>& shortfalls, Writer& out) {
   out.EndArray();
 }
 
+void Write(const sim::PromiseCounts& promises, Writer& out) {
+  out.Key("promises");
+  out.BeginObject();
+  out.Whole("before_ns", static_cast<std::uint64_t>(promises.at.count()));
+  out.Whole("acknowledged", promises.acknowledged);
+  out.Whole("kept", promises.kept);
+  out.EndObject();
+}
+
 void Write(const std::vector<sim::Note>& notes, Writer& out) {
   out.Key("notes");
   out.BeginArray();
@@ -220,6 +230,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.behind) Write(*report.behind, out);
   if (report.programs) WritePrograms(*report.programs, out);
   if (report.spans && !report.tiers) WriteTraceFates(report.spans->fates, out);
+  if (report.promises) Write(*report.promises, out);
   out.EndObject();
   return out.Take();
 }

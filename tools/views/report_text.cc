@@ -11,6 +11,7 @@
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
 #include "sim/programs/report.h"
+#include "sim/promise_counts.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/coverage_axes.h"
 #include "tools/experiments/names.h"
@@ -304,6 +305,7 @@ std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
   return Padded(plan.name, kNameWidth) + Count(summary.runs, "run") + "  " + Grouped(summary.as_expected) +
          " as expected  " + Grouped(summary.violated) + " violated  " + Grouped(summary.inconclusive) +
          " inconclusive  " + (summary.excused > 0 ? Grouped(summary.excused) + " excused  " : "") +
+         (summary.untested > 0 ? Grouped(summary.untested) + " untested  " : "") +
          (summary.spans.lost > 0 ? BriefLossText(summary.spans) + "  " : "") + Count(summary.events, "event") + "\n";
 }
 
@@ -315,6 +317,10 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   text += AssertionLines(programs.assertions);
   if (report.requests) text += RequestsLine(*report.requests);
   text += EvidenceLines(programs);
+  if (const auto& promises = report.promises) {
+    text += Label("promises") + Grouped(promises->acknowledged) + " acknowledged before " + promises->fault + " at " +
+            Seconds(promises->at) + ", " + Grouped(promises->kept) + " of them checked after it\n";
+  }
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.behind) {
     text += Label("behind") + NameOfNode(report.node_names, core::Number(report.behind->node)) +
