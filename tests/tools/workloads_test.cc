@@ -167,6 +167,21 @@ TEST_P(EachModel, AForgetfulNodeIsFoundAndShrunk) {
   EXPECT_LE(shrunk.last.file.requests().request_size(), 6);
 }
 
+TEST_P(EachModel, ANodeInMemorySurvivesAPauseButNoCrash) {
+  const auto outcome = [](const std::string& kind, const std::string& at, std::uint64_t seed) {
+    const std::string weakest(invariants::workloads::FindWorkload(GetParam())->consistencies.back());
+    const auto experiment =
+        Prepared(GetParam(), {"workload.consistency=" + weakest, "workload.keys=2", "faults[0].kind=" + kind,
+                              "faults[0].at=" + at, "faults[0].lasts=100ms"});
+    return tools::Run(experiment.value(), {.seed = seed}).value().outcome;
+  };
+  for (std::uint64_t seed = 1; seed <= 10; ++seed) {
+    EXPECT_EQ(outcome("pause", "1s", seed), sim::Outcome::kHolds) << seed;
+    EXPECT_NE(outcome("crash", "1s", seed), sim::Outcome::kHolds) << seed;
+    EXPECT_EQ(outcome("crash", "0s", seed), sim::Outcome::kInconclusive) << seed;
+  }
+}
+
 TEST_P(EachModel, ANodeThatRefusesEveryChangeDoesNotHold) {
   EXPECT_NE(tools::Run(With("refuses"), {.seed = 1}).value().outcome, sim::Outcome::kHolds);
 }

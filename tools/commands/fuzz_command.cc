@@ -313,7 +313,8 @@ void FuzzSession::Remark(const FuzzTarget& target, const sim::Report& report) {
   if (options_.scenarios != std::vector<std::string>{"all"}) {
     for (const sim::Note& note : report.notes) remark(target.scenario + " " + note.field, NoteText(note));
   }
-  if (!report.as_expected && !report.shortfalls.empty()) remark(target.name(), "inconclusive: " + DoubtAbout(report));
+  if (!report.as_expected && !report.shortfalls.empty())
+    remark(target.name() + (IsUntested(report) ? " untested" : ""), "inconclusive: " + DoubtAbout(report));
 }
 
 // GitHub shows at most ten annotations per step.

@@ -96,8 +96,13 @@ TEST(Evidence, WithoutClientsAProgramMustStillDoSomething) {
 }
 
 TEST(Evidence, ServersThatNeedNoPacketWithstandAPartition) {
-  const Trial trial{.more = Fault("partition"), .sets = {"store.nodes=3", "workload.reads=100%"}};
-  EXPECT_EQ(Verdict(trial.Run()), "holds");
+  Trial trial{.more = Fault("partition"), .before = "programs { name: 'idle' nodes: 2 command: 'sleep 99' }"};
+  trial.sets = {"workload.served_by=store"};
+  const sim::Report report = trial.Run();
+  EXPECT_EQ(report.faults.front().effects, 0U);
+  EXPECT_EQ(Verdict(report), "holds");
+  trial.sets.emplace_back("workload.reads=100%");
+  EXPECT_THAT(Verdict(trial.Run()), StartsWith("inconclusive: the faults tested no promise"));
 }
 
 TEST(Evidence, AnAssertionMayHaveNumbersThatJsonLacks) {

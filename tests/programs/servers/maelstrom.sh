@@ -58,6 +58,13 @@ for workload in txn-list-append txn-rw-register; do
   expect 1 'isolation +violated' play "$workload" wrong 1
 done
 expect 0 'isolation +holds' play txn-rw-register right 2 '' --set workload.consistency=read-committed
+last_crash='faults { kind: "crash" at: "2900ms" lasts: "100ms" targets: "all" }'
+expect 1 'change is lost' play txn-list-append right 1 "$last_crash" --set workload.consistency=serializable
+expect 2 'tested no promise' play txn-rw-register right 2 "$last_crash" --set workload.consistency=read-committed
+for workload in unique-ids g-set g-counter; do
+  expect 2 'tested no promise' play "$workload" right 1 'faults { kind: "crash" at: "1ms" lasts: "100ms" }'
+done
+expect 0 'promises .* [1-9][0-9]* of them' play lin-kv lin-kv 1 "$last_crash"
 expect 3 'want the steps' play txn-list-append short 1
 
 expect 0 'eventual-set +holds' play broadcast right 3
