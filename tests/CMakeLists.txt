@@ -132,6 +132,9 @@ foreach(folder ${TEST_FOLDERS})
 endforeach()
 faultline_test_program(conformance_test slow slow ${CONFORMANCE})
 target_compile_options(consistency_test PRIVATE $<$<CONFIG:Release>:-O1>)  # each mutant of a checker runs these again
+add_test(NAME isolation.orders COMMAND consistency_test --gtest_filter=IsolationOrder.AgreesWithTheOracle)
+set_tests_properties(isolation.orders PROPERTIES TIMEOUT 900 LABELS searches ENVIRONMENT FAULTLINE_HISTORIES=100000)
+add_dependencies(searches_tests consistency_test)
 
 add_subdirectory(campaigns)
 add_subdirectory(docs)

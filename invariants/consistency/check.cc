@@ -189,7 +189,7 @@ std::uint32_t MatricesOf(Consistency consistency) {
 }
 
 Judgement Judge(const History& history, const Model& model, Consistency consistency, const Options& options) {
-  if (HasTransactions(model)) return CheckIsolation(history, model, consistency);
+  if (HasTransactions(model)) return CheckIsolation(history, model, consistency, options);
   switch (consistency) {
     case Consistency::kStreamOrder:
       return CheckStream(history);

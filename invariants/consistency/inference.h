@@ -25,6 +25,7 @@ struct Anomaly {
   std::vector<Dependency> cycle{};
   std::string sentence{};
   std::vector<Access> accesses{};
+  std::vector<std::string> proof{};  // if not empty, it replaces the sentences of the cycle
 };
 
 // All steps of committed transactions and the writes of the others, in the order of the history.

@@ -3,7 +3,9 @@
 #include <algorithm>
 #include <map>
 
+#include "invariants/consistency/dependency_words.h"
 #include "invariants/consistency/inference.h"
+#include "invariants/consistency/register_order.h"
 #include "invariants/consistency/words.h"
 
 namespace consistency {
@@ -83,23 +85,6 @@ void AddRealTime(const History& history, DependencyGraph& graph) {
 
 // --- cycles ---
 
-// The names are Adya's, with the suffixes and G-nonadjacent of Elle, §6.
-Anomaly AnomalyOf(std::vector<Dependency> cycle, Grade grade) {
-  const auto count = [&](Dependency::Kind kind) { return std::ranges::count(cycle, kind, &Dependency::kind); };
-  Anomaly anomaly{grade, "G2-item", cycle.size() == 2 ? "write skew" : "a cycle with adjacent anti-dependencies"};
-  if (count(Dependency::Kind::kReadWrite) == 0) {
-    const bool reads = count(Dependency::Kind::kWriteRead) > 0;
-    anomaly = {grade, reads ? "G1c" : "G0", reads ? "circular information flow" : "write cycle"};
-  } else if (count(Dependency::Kind::kReadWrite) == 1) {
-    anomaly = {grade, "G-single", grade.order == Order::kNone ? "read skew" : "stale read"};
-  } else if (grade.forbids == Class::kSnapshot) {
-    anomaly = {grade, "G-nonadjacent", "long fork"};
-  }
-  if (grade.order != Order::kNone) anomaly.name += grade.order == Order::kProcess ? "-process" : "-realtime";
-  anomaly.cycle = std::move(cycle);
-  return anomaly;
-}
-
 void FindGraverCycle(Inference& in) {
   if (!in.graph.KeepCycles(in.level)) return;
   for (const Order order : {Order::kNone, Order::kProcess, Order::kRealTime}) {
@@ -115,50 +100,6 @@ void FindGraverCycle(Inference& in) {
 }
 
 // --- words ---
-
-// "T3 had 1 there, and ended before T5 began, which had 2"
-std::string WhyOlder(const Inference& in, const Dependency& edge) {
-  const auto [earlier, later] = in.graph.reasons[edge.reason];
-  const auto used = [&](Access access) { return Words(in.IsRead(access) ? " read " : " wrote ", in.Value(access)); };
-  return Words(in.Name(earlier), used(earlier), " there and ended, and then ", in.Name(later), used(later),
-               edge.order == Order::kProcess ? " in the same process" : "");
-}
-
-std::string WhyWritesAreOrdered(const Inference& in, const Dependency& edge) {
-  const bool appends = in.StepOf(edge.to).function == Function::kAppend;
-  const std::string both =
-      Words(in.Name(edge.from), appends ? " appended " : " wrote ", in.Value(edge.from), " to ", in.Key(edge.to),
-            " before ", in.Name(edge.to), appends ? " appended " : " wrote ", in.Value(edge.to));
-  if (!appends) return Words(both, ", since ", WhyOlder(in, edge));
-  const Access read = in.graph.reasons[edge.reason][0];
-  const bool has_both = std::ranges::count(in.history.values.list(in.StepOf(read).value), in.StepOf(edge.to).value) > 0;
-  return Words(both, ", since ", in.Name(read), has_both ? " read them in that order" : " read only the first");
-}
-
-std::string WhyReadIsOlder(const Inference& in, const Dependency& edge) {
-  const std::string read = in.Read(edge.from), writer = in.Name(edge.to), value = in.Value(edge.to);
-  if (in.StepOf(edge.to).function == Function::kAppend)
-    return Words(read, ", without the ", value, " that ", writer, " appended");
-  if (edge.reason != kNone)
-    return Words(read, ", which is older than the ", value, " of ", writer, ", since ", WhyOlder(in, edge));
-  if (in.StepOf(edge.from).value == kNull)
-    return Words(read, ", its initial value, which ", writer, " replaced with ", value);
-  return Words(read, ", which ", writer, " read too and replaced with ", value);
-}
-
-std::string Why(const Inference& in, const Dependency& edge) {
-  switch (edge.kind) {
-    case Dependency::Kind::kWriteWrite:
-      return WhyWritesAreOrdered(in, edge);
-    case Dependency::Kind::kWriteRead:
-      return Words(in.Read(edge.to), ", so it saw the ", in.Value(edge.from), " of ", in.Name(edge.from));
-    case Dependency::Kind::kReadWrite:
-      return WhyReadIsOlder(in, edge);
-    default:
-      return Words(in.Name(edge.from), " ended before ", in.Name(edge.to), " began",
-                   edge.order == Order::kProcess ? Words(", both in process ", in.TransactionOf(edge.to).process) : "");
-  }
-}
 
 Counterexample::Edge EdgeOf(const Inference& in, const Dependency& edge) {
   constexpr std::array<std::string_view, 3> kKinds{"ww", "wr", "rw"};
@@ -191,10 +132,12 @@ Counterexample Explain(const Inference& in, const Anomaly& anomaly) {
   shown.anomaly = anomaly.name;
   shown.sentences.push_back(Words(TitleOf(anomaly), " rules out ", RulesOut(anomaly.grade, shown)));
   std::vector<Access> named = anomaly.accesses;
-  if (anomaly.cycle.empty()) shown.sentences.push_back(anomaly.sentence);
+  shown.sentences.insert(shown.sentences.end(), anomaly.proof.begin(), anomaly.proof.end());
+  if (!anomaly.sentence.empty()) shown.sentences.push_back(anomaly.sentence);
   for (const Dependency& edge : anomaly.cycle) {
     shown.cycle.push_back(EdgeOf(in, edge));
-    shown.sentences.push_back(Words(in.Name(edge.from), " precedes ", in.Name(edge.to), ": ", Why(in, edge)));
+    if (anomaly.proof.empty())
+      shown.sentences.push_back(Words(in.Name(edge.from), " precedes ", in.Name(edge.to), ": ", Why(in, edge)));
     named.push_back(edge.from);
     if (edge.reason != kNone)
       named.insert(named.end(), in.graph.reasons[edge.reason].begin(), in.graph.reasons[edge.reason].end());
@@ -247,14 +190,22 @@ absl::Status ValidateTransactions(const History& history, const Model& model) {
   return absl::OkStatus();
 }
 
-Judgement CheckIsolation(const History& history, const Model& model, Consistency level) {
+Judgement CheckIsolation(const History& history, const Model& model, Consistency level, const Options& options) {
   isolation::Inference in(history, isolation::GradeOf(level));
   (model.kind == ModelKind::kTxnListAppend ? isolation::InferFromLists : isolation::InferFromRegisters)(in);
   if (in.level.order >= isolation::Order::kProcess) isolation::AddOrderOfProcesses(history, in.graph);
   if (in.level.order >= isolation::Order::kRealTime) isolation::AddRealTime(history, in.graph);
   isolation::FindGraverCycle(in);
 
+  const bool needs_order =
+      !in.gravest && model.kind == ModelKind::kTxnRegister && in.level.forbids >= isolation::Class::kSnapshot;
+  if (needs_order) in.graph = isolation::DependencyGraph(0);  // frees its memory for the search
+  polygraph::Budget budget{options.max_steps, options.max_bytes};
+  const bool is_undecided = needs_order && isolation::FindOrder(in, budget) == Verdict::kInconclusive;
+
   Judgement judgement;
+  judgement.steps = budget.steps;
+  judgement.bytes = budget.bytes;
   judgement.judged =
       static_cast<std::uint64_t>(std::ranges::count(history.operations, Outcome::kOk, &Operation::outcome));
   const Dependencies& counts = judgement.dependencies.emplace(in.counts);
@@ -264,10 +215,15 @@ Judgement CheckIsolation(const History& history, const Model& model, Consistency
     judgement.counterexample = isolation::Explain(in, *in.gravest);
   } else if (counts.write_read == 0) {
     judgement.reason = judgement.judged == 0 ? "no transaction committed" : "no transaction read the write of another";
+  } else if (is_undecided) {
+    judgement.reason =
+        "the search for an order needs more than " +
+        (budget.bytes > budget.max_bytes ? Words(budget.max_bytes, " bytes") : Words(budget.max_steps, " steps"));
   } else {
     judgement.verdict = Verdict::kHolds;
-    judgement.reason = Words("saw ", counts.all(), counts.all() == 1 ? " dependency (" : " dependencies (",
-                             counts.write_write, " ww, ", counts.write_read, " wr, ", counts.read_write, " rw)");
+    judgement.reason = Words(needs_order ? "found an order that explains every read; " : "", "saw ", counts.all(),
+                             counts.all() == 1 ? " dependency (" : " dependencies (", counts.write_write, " ww, ",
+                             counts.write_read, " wr, ", counts.read_write, " rw)");
   }
   return judgement;
 }

@@ -45,7 +45,9 @@ std::string Compare(const History& history, const Model& model, const Consistenc
   std::set<std::uint32_t> members;
   for (const Counterexample::Edge& edge : shown.cycle) members.insert(edge.from);
   EXPECT_EQ(members.size(), shown.cycle.size());
-  EXPECT_EQ(shown.sentences.size(), 1 + std::max<std::size_t>(shown.cycle.size(), 1));
+  const auto is_no_note = [](const std::string& sentence) { return !sentence.starts_with('['); };
+  EXPECT_EQ(std::ranges::count_if(shown.sentences, is_no_note),
+            1 + std::max<std::ptrdiff_t>(std::ssize(shown.cycle), 1));
   return shown.anomaly;
 }
 
@@ -57,7 +59,7 @@ std::map<std::string, int> CompareAll(std::string_view name, std::uint64_t histo
     const History history = RandomTransactions(model.kind, seed, final_read);
     EXPECT_TRUE(Validate(history, model, Consistency::kSerializable).ok());
     for (const ConsistencyName& level : IsolationLevels())
-      ++seen[Compare(history, model, level, final_read && model.kind == ModelKind::kTxnListAppend)];
+      ++seen[Compare(history, model, level, final_read || model.kind == ModelKind::kTxnRegister)];
   }
   testing::Test::RecordProperty("results", testing::PrintToString(seen));
   return seen;
@@ -139,7 +141,7 @@ TEST(Isolation, AgreesWithTheOracleOnLists) {
     EXPECT_TRUE(seen.contains(result)) << result;
 }
 
-TEST(Isolation, FindsNothingInRegistersThatTheOracleAllows) {
+TEST(Isolation, AgreesWithTheOracleOnRegisters) {
   const std::map<std::string, int> seen = CompareAll("txn-rw-register", Histories());
   for (const char* result : {"holds", "G1a", "G1b", "G-single", "G2-item", "lost update", "internal", "garbage read",
                              "G-single-process", "G-single-realtime"})

@@ -7,7 +7,7 @@ if [ -z "${CI-}" ] && ! command -v python3 >/dev/null; then exit 77; fi
 program=$(realpath "$1")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cp "$(dirname "$0")/maelstrom_node.py" "$work"
+cp "$(dirname "$0")/maelstrom_node.py" "$(dirname "$0")"/stale_keys.* "$work"
 cd "$work"
 failures=0
 
@@ -65,6 +65,8 @@ for workload in unique-ids g-set g-counter; do
   expect 2 'tested no promise' play "$workload" right 1 'faults { kind: "crash" at: "1ms" lasts: "100ms" }'
 done
 expect 0 'promises .* [1-9][0-9]* of them' play lin-kv lin-kv 1 "$last_crash"
+expect 0 'isolation +holds' play txn-rw-register right 1 '' --set workload.consistency=serializable
+expect 1 'wrote key k[0-9]+ before' "$program" run stale_keys.txtpb --allow-programs --seeds 1..5
 expect 3 'want the steps' play txn-list-append short 1
 
 expect 0 'eventual-set +holds' play broadcast right 3
