@@ -18,16 +18,27 @@ std::vector<files::Range> RangesWithData(const files::Pages& pages) {
   return ranges;
 }
 
-std::vector<files::InodeRef> FilesToDamage(const files::State& state, std::string_view pattern) {
-  std::vector<files::InodeRef> found, waiting;
-  for (const auto& [path, volume] : state.volumes) waiting.push_back(volume);
+struct NamedFile {
+  files::InodeRef folder;
+  std::string name;
+  files::InodeRef inode;
+
+  [[nodiscard]] std::string Path() const { return files::FromNodeFolder(folder->PathOfEntry(name)); }
+};
+
+// A file appears once for each of its names. Before edition 3, each appearance has the name that was used last.
+std::vector<NamedFile> FilesToDamage(const files::State& state, std::string_view pattern) {
+  std::vector<NamedFile> found, waiting;
+  for (const auto& [path, volume] : state.volumes) waiting.push_back({volume->parent.lock(), volume->name, volume});
   while (!waiting.empty()) {
-    const files::InodeRef inode = std::move(waiting.back());
+    NamedFile file = std::move(waiting.back());
     waiting.pop_back();
-    for (const auto& [name, entry] : inode->entries) waiting.push_back(entry);
+    const files::InodeRef inode = file.inode;
+    for (const auto& [name, entry] : inode->entries) waiting.push_back({inode, name, entry});
     if (!inode->is_regular() || RangesWithData(inode->cache).empty()) continue;
-    const std::string path = files::FromNodeFolder(inode->Path());
-    if (!state.plan.files.contains(path) && MatchesPattern(pattern, path)) found.push_back(inode);
+    if (!inode->tracks_links && !inode->parent.expired()) file = {inode->parent.lock(), inode->name, inode};
+    const std::string path = file.Path();
+    if (!state.plan.files.contains(path) && MatchesPattern(pattern, path)) found.push_back(file);
   }
   return found;
 }
@@ -38,15 +49,16 @@ std::optional<DamagedFile> FileSystem::DamageFile(Damage damage, std::string_vie
   const auto draw = [this](std::uint64_t bound) { return state_->context.hardware.Draw(Topic::kDisk, bound); };
   state_->cache.KeepMirrors({});
   state_->disk.SyncAll();
-  const std::vector<files::InodeRef> candidates = FilesToDamage(*state_, pattern);
+  const std::vector<NamedFile> candidates = FilesToDamage(*state_, pattern);
   if (candidates.empty()) return std::nullopt;
-  files::Inode& file = *candidates[draw(candidates.size())];
+  const NamedFile& victim = candidates[draw(candidates.size())];
+  files::Inode& file = *victim.inode;
   const std::vector<files::Range> ranges = RangesWithData(file.cache);
   const files::Range range = ranges[draw(ranges.size())];
-  DamagedFile damaged{files::FromNodeFolder(file.Path()), range.begin + draw(range.size())};
+  DamagedFile damaged{victim.Path(), range.begin + draw(range.size())};
   std::string byte = file.cache.Read({damaged.offset, damaged.offset + 1});
   byte[0] = static_cast<char>(byte[0] ^ 1 << draw(8));
-  if (damage == Damage::kRemove) file.parent.lock()->SetEntry(std::string(file.name), nullptr);
+  if (damage == Damage::kRemove) victim.folder->SetEntry(victim.name, nullptr);
   if (damage == Damage::kFlip) file.cache.Apply(files::Change::Write(damaged.offset, byte));
   if (damage == Damage::kTruncate) file.cache.Apply(files::Change::Resize(damaged.offset));
   file.stored.pages = file.cache;

@@ -16,6 +16,7 @@ files::InodeRef FileSystem::State::MakeInode(files::Store store, mode_t mode) {
   if (usage.inodes == files::kMostInodes) throw Errno{ENOSPC};
   auto inode = std::make_shared<files::Inode>(store, mode, ++last_inode, &usage);
   inode->accessed = inode->modified = inode->changed = disk.Stamp();
+  inode->tracks_links = context.settings.edition >= 3 && !inode->is_folder();
   return inode;
 }
 

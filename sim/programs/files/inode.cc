@@ -16,6 +16,20 @@ timespec TimespecOf(Duration time) {
   return {seconds.count(), (time - seconds).count()};
 }
 
+void DropHardLink(Inode& file, const Inode& folder, const std::string& entry) {
+  const auto dropped = file.hard_links.extract({folder.number, entry});
+  if (!dropped) return;
+  if (dropped.mapped().use_count() > 1) dropped.mapped()->removed_path = folder.PathOfEntry(entry);
+  if (file.LinkAt(file.parent.lock(), file.name)) return;
+  for (const auto& [place, link] : file.hard_links) {
+    const InodeRef other = link->folder.lock();
+    if (!other || other->links == 0) continue;  // a power failure has undone that folder
+    file.parent = other;
+    file.name = link->name;
+    return;
+  }
+}
+
 }  // namespace
 
 RealDescriptor::~RealDescriptor() {
@@ -96,17 +110,27 @@ std::string Inode::Path() const {
   return path;
 }
 
+std::string Inode::PathOfEntry(const std::string& entry) const { return (name.empty() ? "" : Path()) + "/" + entry; }
+
+std::shared_ptr<HardLink> Inode::LinkAt(const InodeRef& folder, const std::string& entry) const {
+  const auto found = folder ? hard_links.find({folder->number, entry}) : hard_links.end();
+  return found == hard_links.end() ? nullptr : found->second;
+}
+
 InodeRef Inode::SetEntry(const std::string& entry, const InodeRef& inode) {
   InodeRef before = std::exchange(entries[entry], inode);
   if (before) {
     --before->links;
     if (before->is_folder()) --subfolders;
+    DropHardLink(*before, *this, entry);
   }
   if (inode) {
     ++inode->links;
     if (inode->is_folder()) ++subfolders;
     inode->parent = weak_from_this();
     inode->name = entry;
+    if (inode->tracks_links)
+      inode->hard_links[{number, entry}] = std::make_shared<HardLink>(HardLink{inode->parent, entry});
   } else {
     entries.erase(entry);
   }

@@ -59,6 +59,13 @@ using Entries = std::map<std::string, InodeRef, std::less<>>;
 using Attributes = std::map<std::string, std::string>;  // xattr(7)
 struct ProcListing;
 
+// One name of a file, like Linux's dentry. An open file keeps it through renames and after its removal.
+struct HardLink {
+  std::weak_ptr<Inode> folder;
+  std::string name;
+  std::string removed_path{};  // empty while the name exists
+};
+
 // The disk's view of an inode (disk.h). The numbers are sequence numbers of changes.
 struct Stored {
   Pages pages;
@@ -89,6 +96,9 @@ struct Inode : std::enable_shared_from_this<Inode> {
   [[nodiscard]] int Denies(int access) const;
   [[nodiscard]] struct stat Status() const;
   [[nodiscard]] std::string Path() const;
+  [[nodiscard]] std::string PathOfEntry(const std::string& entry) const;
+  // The link with this name in that folder. Null: there is none, or the inode tracks no links.
+  [[nodiscard]] std::shared_ptr<HardLink> LinkAt(const InodeRef& folder, const std::string& entry) const;
 
   // A null inode removes the entry. Returns the inode that had the name.
   InodeRef SetEntry(const std::string& entry, const InodeRef& inode);
@@ -108,6 +118,8 @@ struct Inode : std::enable_shared_from_this<Inode> {
   Attributes attributes;
   std::weak_ptr<Inode> parent;  // of several hard links, the one that was used last
   std::string name;
+  bool tracks_links = false;  // then `parent` and `name` denote an existing link while there is one
+  std::map<std::pair<std::uint64_t, std::string>, std::shared_ptr<HardLink>> hard_links;  // by folder's number and name
 
   Entries entries;
   std::uint32_t subfolders = 0;

@@ -128,6 +128,13 @@ void TellOfMove(Watchers& watchers, const Place& from, const Place& to) {
   watchers.Tell(*from.inode, IN_MOVE_SELF);
 }
 
+// The files that were opened by this link follow it to its new name.
+void MoveHardLink(Inode& file, const std::shared_ptr<HardLink>& link, const Place& to) {
+  if (!link) return;
+  *link = {to.folder, to.name};
+  file.hard_links.at({to.folder->number, to.name}) = link;
+}
+
 Result Rename(Call& call, int from_folder, Address from_path, int to_folder, Address to_path, int flags) {
   const bool exchanges = flags == RENAME_EXCHANGE;
   if (flags != 0 && flags != RENAME_NOREPLACE && !exchanges) return -EINVAL;
@@ -141,8 +148,12 @@ Result Rename(Call& call, int from_folder, Address from_path, int to_folder, Add
     state.cache.Collect(*from.inode);
     state.disk.NoteReplacement(*from.inode);
   }
+  const auto link = from.inode->LinkAt(from.folder, from.name);
+  const auto other_link = exchanges ? to.inode->LinkAt(to.folder, to.name) : nullptr;
   state.disk.SetNames("rename",
                       {{from.folder, from.name, exchanges ? to.inode : nullptr}, {to.folder, to.name, from.inode}});
+  MoveHardLink(*from.inode, link, to);
+  if (exchanges) MoveHardLink(*to.inode, other_link, from);
   TellOfMove(state.watchers, from, to);
   if (exchanges) TellOfMove(state.watchers, to, from);
   if (replaces) TellOfRemoval(state.watchers, *to.inode);

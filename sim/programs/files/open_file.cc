@@ -173,7 +173,12 @@ Result OpenFile::AddSeals(int seals) {
   return 0;
 }
 
-std::string OpenFile::Name() const { return inode->Path() + (inode->links == 0 ? " (deleted)" : ""); }
+std::string OpenFile::Name() const {
+  if (opened_as_ && !opened_as_->removed_path.empty()) return opened_as_->removed_path + " (deleted)";
+  if (const InodeRef folder = opened_as_ ? opened_as_->folder.lock() : nullptr)
+    return folder->PathOfEntry(opened_as_->name);
+  return inode->Path() + (inode->links == 0 ? " (deleted)" : "");
+}
 
 // fcntl(2): closing any descriptor of a file releases all the process's record locks on it.
 void OpenFile::Closed(int process) {

@@ -50,6 +50,7 @@ class OpenFile final : public File {
   Result AddSeals(int seals);
 
   std::string generated_;
+  std::shared_ptr<const HardLink> opened_as_ = inode->LinkAt(inode->parent.lock(), inode->name);  // may be null
 };
 
 bool Reads(const File& file);
