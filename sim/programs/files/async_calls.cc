@@ -35,9 +35,11 @@ std::vector<Completion>& CompletionsOf(Call& call) {
   return found->second;
 }
 
+// A waiting io_getevents then fails with EINVAL. MariaDB ends its collector so (tpool/aio_libaio.cc).
 Result DestroyAsync(Call& call) {
   CompletionsOf(call);
   call.process.completions.erase(call[0]);
+  if (call.context.settings.edition >= 3) ++call.context.changes;
   return call.thread.cpu->Native(SYS_munmap, {call[0], kPageBytes});
 }
 

@@ -197,6 +197,8 @@ void InstallSystemFiles(State& state) {
   InstallKernelFile(state, "/proc/net/udp").generate = SocketsText<AF_INET, SOCK_DGRAM>;
   InstallKernelFile(state, "/proc/net/udp6").generate = SocketsText<AF_INET6, SOCK_DGRAM>;
   InstallKernelFile(state, "/proc/net/unix").generate = SocketsText<AF_UNIX, 0>;
+  if (state.context.settings.edition >= 3)
+    InstallKernelFile(state, "/proc/sys/kernel/sem").text = "32000\t8000000\t500\t32000\n";
 }
 
 }  // namespace sim::programs::files

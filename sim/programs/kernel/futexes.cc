@@ -13,6 +13,8 @@
 namespace sim::programs {
 namespace {
 
+constexpr int kFutexLockPi2 = 13;  // headers before Linux 5.14 lack FUTEX_LOCK_PI2
+
 Futexes::Key FutexKey(const Thread& thread, Address address, int operation = 0) {
   if (address % sizeof(int) != 0) throw Errno{EINVAL};
   if ((operation & FUTEX_PRIVATE_FLAG) == 0 && thread.process.has_shared_memory) {
@@ -28,11 +30,12 @@ Futexes::Key FutexAt(const Call& call, std::size_t argument) {
   return FutexKey(call.thread, call[argument], call.Int(1));
 }
 
-// FUTEX_WAIT has a relative timeout, FUTEX_WAIT_BITSET an absolute one.
+// FUTEX_WAIT has a relative timeout, the others an absolute one. That of FUTEX_LOCK_PI is always on the wall clock.
 void SetFutexTimeout(Call& call) {
   const Duration time = call.memory().GetTimespec(call[3]);
   if ((call.Int(1) & FUTEX_CMD_MASK) == FUTEX_WAIT) return call.SetTimeout(time);
-  if ((call.Int(1) & FUTEX_CLOCK_REALTIME) != 0) return call.SetWallDeadline(time);
+  if ((call.Int(1) & FUTEX_CLOCK_REALTIME) != 0 || (call.Int(1) & FUTEX_CMD_MASK) == FUTEX_LOCK_PI)
+    return call.SetWallDeadline(time);
   call.SetTimeout(time - call.context.now);
 }
 
@@ -65,7 +68,7 @@ Result LockFutex(Call& call, bool waits) {
   call.memory().Put<std::uint32_t>(call[0], word | (owner == 0 ? call.thread.id : FUTEX_WAITERS));
   if (owner == 0) return 0;
   if (!waits) return -EAGAIN;
-  if (call[3] != 0 && !call.retried) call.SetWallDeadline(call.memory().GetTimespec(call[3]));
+  if (call[3] != 0 && !call.retried) SetFutexTimeout(call);
   if (call.timed_out()) return -ETIMEDOUT;
   call.kernel.futexes.Add(call, FutexAt(call, 0), FUTEX_BITSET_MATCH_ANY);
   return call.Block(OnSignal::kKeepWaiting);
@@ -113,8 +116,9 @@ Result OperateFutex(Call& call) {
     case FUTEX_WAKE_OP:
       return ChangeAndWakeFutex(call, most);
     case FUTEX_LOCK_PI:
+    case kFutexLockPi2:
     case FUTEX_TRYLOCK_PI:
-      return LockFutex(call, operation == FUTEX_LOCK_PI);
+      return LockFutex(call, operation != FUTEX_TRYLOCK_PI);
     case FUTEX_UNLOCK_PI:
       return UnlockFutex(call);
     default:

@@ -46,6 +46,22 @@ Result ProtectMemory(Call& call) {
   return result;
 }
 
+// Copies up to the first bad address, which it finds by halving the step. Returns the number of bytes.
+std::size_t CopyUntilFault(const Buffers& from, const Buffers& to, std::string& bytes) {
+  std::size_t done = 0;
+  for (std::size_t step = bytes.size(); step > 0; step = std::min(step, bytes.size() - done)) {
+    try {
+      from.Read(done, {bytes.data(), step});
+      to.Write(done, {bytes.data(), step});
+      done += step;
+    } catch (const Errno&) {
+      step /= 2;
+      if (step == 0 && done == 0) throw;
+    }
+  }
+  return done;
+}
+
 // process_vm_readv(2) and process_vm_writev.
 Result CopyBetweenProcesses(Call& call) {
   constexpr std::size_t kMostAtOnce = std::size_t{64} << 20;
@@ -56,6 +72,7 @@ Result CopyBetweenProcesses(Call& call) {
   Buffers to = Buffers::FromVector(call.memory(), call[3], call[4]).In(*other.threads.front()->cpu);
   if (call.number == SYS_process_vm_readv) std::swap(from, to);
   std::string bytes(std::min({from.size(), to.size(), kMostAtOnce}), '\0');
+  if (call.context.settings.edition >= 3) return static_cast<Result>(CopyUntilFault(from, to, bytes));
   from.Read(0, bytes);
   to.Write(0, bytes);
   return std::ssize(bytes);

@@ -10,8 +10,7 @@
 namespace sim::programs {
 namespace {
 
-constexpr std::size_t kLongestMessage = 8192;     // MSGMAX
-constexpr std::size_t kMostQueuedBytes = 16'384;  // MSGMNB
+constexpr std::size_t kLongestMessage = 8192;  // MSGMAX
 
 Result AwaitQueue(Call& call, int flags, Result at_once) {
   call.WatchAnyChange();
@@ -22,7 +21,7 @@ Result SendToQueue(Call& call) {
   MessageQueue::Message message{call.memory().Get<std::int64_t>(call[1])};
   if (call[2] > kLongestMessage || message.type < 1) return -EINVAL;
   MessageQueue& queue = call.kernel.queues.Of(call);
-  if (std::max(queue.bytes + call[2], queue.messages.size() + 1) > kMostQueuedBytes)
+  if (std::max(queue.bytes + call[2], queue.messages.size() + 1) > queue.capacity)
     return AwaitQueue(call, call.Int(3), -EAGAIN);
   message.text.resize(call[2]);
   call.memory().Read(call[1] + sizeof message.type, message.text);
@@ -54,8 +53,19 @@ Result ReceiveFromQueue(Call& call) {
   return std::ssize(text);
 }
 
+// msgctl(2): a capacity above MSGMNB needs a privilege.
+Result ConfigureQueue(Call& call, MessageQueue& queue) {
+  const auto wanted = call.memory().Get<msqid_ds>(call[2]);
+  if (wanted.msg_qbytes > kMostQueuedBytes) return -EPERM;
+  queue.capacity = wanted.msg_qbytes;
+  queue.permissions.mode = wanted.msg_perm.mode & ACCESSPERMS;
+  ++call.context.changes;
+  return 0;
+}
+
 Result ControlQueue(Call& call) {
-  const MessageQueue& queue = call.kernel.queues.Of(call);
+  MessageQueue& queue = call.kernel.queues.Of(call);
+  if (call.Int(1) == IPC_SET) return ConfigureQueue(call, queue);
   if (call.Int(1) == IPC_RMID) {
     call.kernel.queues.by_id.erase(call.Int(0));
     ++call.context.changes;
@@ -67,7 +77,7 @@ Result ControlQueue(Call& call) {
   status.msg_perm = queue.permissions;
   status.msg_cbytes = queue.bytes;
   status.msg_qnum = queue.messages.size();
-  status.msg_qbytes = kMostQueuedBytes;
+  status.msg_qbytes = queue.capacity;
   call.memory().Put(call[2], status);
   return 0;
 }

@@ -9,6 +9,8 @@
 
 namespace sim::programs {
 
+inline constexpr std::size_t kMostQueuedBytes = 16'384;  // MSGMNB
+
 struct MessageQueue {
   struct Message {
     std::int64_t type = 0;
@@ -17,6 +19,7 @@ struct MessageQueue {
   ipc_perm permissions{};
   std::vector<Message> messages{};
   std::size_t bytes = 0;
+  std::size_t capacity = kMostQueuedBytes;
 };
 using MessageQueues = IpcTable<MessageQueue>;
 

@@ -62,6 +62,7 @@ Result CloneTask(Call& call, std::uint64_t flags, Address stack) {
   Thread& child = is_thread ? AddThread(call.kernel, call.process) : ForkProcess(call, flags);
   child.cpu = std::move(cpu);
   child.name = call.thread.name;
+  child.policy = call.thread.policy & ~SCHED_RESET_ON_FORK;
   child.mask = call.thread.mask;
   if ((flags & CLONE_PARENT_SETTID) != 0) call.memory().Put(call[2], child.id);
   if ((flags & CLONE_CHILD_SETTID) != 0) child.cpu->Put(call[3], child.id);

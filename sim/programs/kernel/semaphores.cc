@@ -11,20 +11,29 @@
 namespace sim::programs {
 namespace {
 
-constexpr int kLargestSemaphore = 32'767;       // SEMVMX
-constexpr int kMostSemaphoresOfSet = 250;       // SEMMSL before Linux 3.19
-constexpr std::uint64_t kMostOperations = 500;  // SEMOPM
+constexpr int kLargestSemaphore = 32'767;           // SEMVMX
+constexpr int kMostSemaphoresOfSet = 32'000;        // SEMMSL
+constexpr int kMostSemaphoresOfOldSet = 250;        // before Linux 3.19, and before edition 3
+constexpr std::size_t kMostSemaphores = 8'000'000;  // SEMMNS; lower than Linux's, to bound the memory
+constexpr std::uint64_t kMostOperations = 500;      // SEMOPM
+
+std::size_t CountSemaphores(const Semaphores& sets) {
+  std::size_t count = 0;
+  for (const auto& [id, set] : sets.by_id) count += set.semaphores.size();
+  return count;
+}
 
 Result GetSemaphores(Call& call) {
   const int count = call.Int(1);
-  if (count < 0 || count > kMostSemaphoresOfSet) return -EINVAL;
+  const int most = call.context.settings.edition >= 3 ? kMostSemaphoresOfSet : kMostSemaphoresOfOldSet;
+  if (count < 0 || count > most) return -EINVAL;
   bool is_new = false;
   const int id = call.kernel.semaphores.Get(call.Int(0), call.Int(2), is_new);
   auto& semaphores = call.kernel.semaphores.by_id[id].semaphores;
-  if (is_new) semaphores.resize(count);
+  if (is_new && CountSemaphores(call.kernel.semaphores) + count <= kMostSemaphores) semaphores.resize(count);
   if (!semaphores.empty()) return count > std::ssize(semaphores) ? -EINVAL : id;
   call.kernel.semaphores.by_id.erase(id);
-  return -EINVAL;
+  return count == 0 ? -EINVAL : -ENOSPC;
 }
 
 // All operations take effect, or none does.
@@ -42,6 +51,7 @@ Result OperateSemaphores(Call& call, Address timeout) {
     if (semaphore.value > kLargestSemaphore) return -ERANGE;
     if (operation.sem_op == 0 ? semaphore.value != 0 : semaphore.value < 0) {
       if ((operation.sem_flg & IPC_NOWAIT) != 0 || call.timed_out()) return -EAGAIN;
+      call.state = std::make_shared<sembuf>(operation);
       call.WatchAnyChange();
       return call.Block(OnSignal::kFail);
     }
@@ -70,15 +80,31 @@ Result PutSemaphoreStatus(Call& call, const SemaphoreSet& set) {
   return 0;
 }
 
+// semctl(2), GETNCNT and GETZCNT. The state of a waiting call is the operation that blocks it.
+Result CountSemaphoreWaiters(const Call& call) {
+  return std::ranges::count_if(call.kernel.threads, [&](const auto& thread) {
+    const Call& other = thread->call;
+    if ((other.number != SYS_semop && other.number != SYS_semtimedop) || !other.state) return false;
+    const auto& blocked = *static_cast<const sembuf*>(other.state.get());
+    return other.Int(0) == call.Int(0) && blocked.sem_num == call.Int(1) &&
+           (blocked.sem_op == 0) == (call.Int(2) == GETZCNT);
+  });
+}
+
 Result ControlSemaphores(Call& call) {
   SemaphoreSet& set = call.kernel.semaphores.Of(call);
   const int number = call.Int(1), command = call.Int(2), count = static_cast<int>(set.semaphores.size());
-  if ((command == GETVAL || command == GETPID || command == SETVAL) && (number < 0 || number >= count)) return -EINVAL;
+  const bool is_of_one =
+      command == GETVAL || command == GETPID || command == SETVAL || command == GETNCNT || command == GETZCNT;
+  if (is_of_one && (number < 0 || number >= count)) return -EINVAL;
   switch (command) {
     case GETVAL:
       return set.semaphores[number].value;
     case GETPID:
       return set.semaphores[number].last_process;
+    case GETNCNT:
+    case GETZCNT:
+      return CountSemaphoreWaiters(call);
     case SETVAL:
       SetSemaphore(call, set, number, call.Int(3));
       return 0;

@@ -181,10 +181,23 @@ Result SetNice(Call& call) {
   return 0;
 }
 
-// The first version of struct sched_attr, with the default policy.
+// The thread of the first argument. Null: it is init, or has ended.
+Thread* ScheduledThread(Call& call) {
+  if (call.Int(0) < 0) throw Errno{EINVAL};
+  if (call.Int(0) != kInitProcess) ProcessAt(call, 0);
+  return call.Int(0) == 0 ? &call.thread : FindThread(call.kernel, call.Int(0));
+}
+
+Result GetPolicy(Call& call) {
+  const Thread* const thread = ScheduledThread(call);
+  return thread == nullptr ? SCHED_OTHER : thread->policy;
+}
+
+// The first version of struct sched_attr.
 Result GetSchedulingAttributes(Call& call) {
   std::array<int, 12> attributes{sizeof attributes};
   attributes[4] = ProcessAt(call, 0).nice;
+  attributes[1] = static_cast<int>(GetPolicy(call)) & ~SCHED_RESET_ON_FORK;
   return call[2] < sizeof attributes || call[3] != 0 ? -EINVAL : Answer(call, 1, attributes);
 }
 
@@ -196,16 +209,20 @@ Result ChangePersonality(Call& call) {
 
 bool IsRealTime(int policy) { return policy == SCHED_FIFO || policy == SCHED_RR; }
 
-Result CheckScheduled(Call& call) {
-  if (call.Int(0) < 0) throw Errno{EINVAL};
-  if (call.Int(0) != kInitProcess) ProcessAt(call, 0);
-  return SCHED_OTHER;
+Result GetSchedulingPriority(Call& call) {
+  ScheduledThread(call);
+  return Answer(call, 1, 0);
 }
 
 Result SetPolicy(Call& call, int policy, Address priority) {
-  CheckScheduled(call);
+  Thread* const thread = ScheduledThread(call);
   if (IsRealTime(policy)) return -EPERM;
-  return policy < 0 || call.memory().Get<int>(priority) != 0 ? -EINVAL : 0;
+  if (policy < 0 || call.memory().Get<int>(priority) != 0) return -EINVAL;
+  if (thread == nullptr || call.context.settings.edition < 3) return 0;
+  const int plain = policy & ~SCHED_RESET_ON_FORK;
+  if (plain != SCHED_OTHER && plain != SCHED_BATCH && plain != SCHED_IDLE) return -EINVAL;
+  thread->policy = policy;
+  return 0;
 }
 
 template <Result kOfRealTime>
@@ -254,9 +271,9 @@ void sim::programs::AddSystemCalls(CallTable& table) {
   table[SYS_sched_rr_get_interval] = [](Call& c) { return Answer(c, 1, timespec{0, 4'000'000}); };
   table[SYS_getpriority] = [](Call& c) -> Result { return 20 - ProcessAt(c, 1).nice; };
   table[SYS_setpriority] = SetNice;
-  table[SYS_sched_getscheduler] = CheckScheduled;
-  table[SYS_sched_getparam] = [](Call& c) { return CheckScheduled(c) + Answer(c, 1, 0); };
-  table[SYS_sched_setparam] = [](Call& c) { return SetPolicy(c, SCHED_OTHER, c[1]); };
+  table[SYS_sched_getscheduler] = GetPolicy;
+  table[SYS_sched_getparam] = GetSchedulingPriority;
+  table[SYS_sched_setparam] = [](Call& c) { return SetPolicy(c, static_cast<int>(GetPolicy(c)), c[1]); };
   table[SYS_sched_setscheduler] = [](Call& c) { return SetPolicy(c, c.Int(1), c[2]); };
   table[SYS_sched_get_priority_min] = PriorityBound<1>;
   table[SYS_sched_get_priority_max] = PriorityBound<99>;

@@ -188,6 +188,79 @@ void Memory() {
   SAY(fcntl(one[0], F_SETOWN, getpid()) + fcntl(one[0], F_GETOWN) - getpid());
 }
 
+void WaitersOfALargeSet() {
+  const int set = semget(IPC_PRIVATE, 300, 0600);
+  SAY(semctl(set, 299, GETNCNT));
+  SAY(semctl(set, 300, GETZCNT));
+  const pid_t child = Child([&] { Change(set, 299, -1); });
+  while (semctl(set, 299, GETNCNT) == 0) usleep(1000);
+  SAY(semctl(set, 299, GETNCNT));
+  SAY(semctl(set, 299, GETZCNT) + semctl(set, 0, GETNCNT));
+  SAY(Change(set, 299, 1));
+  SAY(StatusOf(child));
+  SAY(semctl(set, 299, GETNCNT));
+  SAY(semctl(set, 0, IPC_RMID));
+  SAY(access("/proc/sys/kernel/sem", R_OK));
+}
+
+void SmallQueue() {
+  const int queue = msgget(IPC_PRIVATE, 0600);
+  msqid_ds status{};
+  SAY(msgctl(queue, IPC_STAT, &status));
+  status.msg_qbytes = 4;
+  SAY(msgctl(queue, IPC_SET, &status));
+  const std::array<long, 2> letter{1, 0};
+  for (const int bytes : {5, 4}) SAY(msgsnd(queue, letter.data(), bytes, IPC_NOWAIT));
+  SAY(msgctl(queue, IPC_RMID, nullptr));
+}
+
+void DestroyedContext() {
+  static aio_context_t context = 0;
+  SAY(syscall(SYS_io_setup, 8, &context));
+  const pthread_t collector = Thread([] {
+    io_event event{};
+    SAY(syscall(SYS_io_getevents, context, 1, 1, &event, nullptr));
+  });
+  usleep(5000);
+  syscall(SYS_io_destroy, context);
+  SAY(pthread_join(collector, nullptr));
+}
+
+template <int kSeconds>
+void LockWithin() {
+  timespec deadline{};
+  clock_gettime(CLOCK_MONOTONIC, &deadline);
+  deadline.tv_sec += kSeconds;
+  SAY(pthread_mutex_clocklock(&inheriting, CLOCK_MONOTONIC, &deadline));
+}
+
+void MonotonicLocks() {
+  SAY(pthread_mutex_lock(&inheriting));
+  SAY(pthread_join(Thread(LockWithin<0>), nullptr));
+  const pthread_t waiter = Thread(LockWithin<60>);
+  usleep(5000);
+  pthread_mutex_unlock(&inheriting);
+  SAY(pthread_join(waiter, nullptr));
+}
+
+void PartialCopy() {
+  std::array<char, 16> from{"abc"}, to{};
+  const std::array<iovec, 2> sources{{{from.data(), 3}, {nullptr, 8}}};
+  const iovec target{to.data(), to.size()};
+  SAY(process_vm_readv(getpid(), &target, 1, sources.data(), 2, 0));
+  SAY(to[2]);
+  SAY(process_vm_readv(getpid(), &target, 1, &sources[1], 1, 0));
+}
+
+void Policies() {
+  const sched_param priority{};
+  SAY(sched_setscheduler(0, SCHED_BATCH, &priority));
+  SAY(sched_setscheduler(0, 99, &priority));
+  SAY(sched_setparam(0, &priority));
+  SAY(sched_getscheduler(0));
+  SAY(StatusOf(Child([] { SAY(sched_getscheduler(0)); })));
+}
+
 }  // namespace
 
 int main() {
@@ -198,4 +271,10 @@ int main() {
   Locks();
   Processes();
   Memory();
+  WaitersOfALargeSet();
+  SmallQueue();
+  DestroyedContext();
+  MonotonicLocks();
+  PartialCopy();
+  Policies();
 }
