@@ -3,7 +3,6 @@
 #include <cstddef>
 
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "tools/views/report_text.h"
 #include "tools/views/xml.h"
@@ -11,16 +10,11 @@
 namespace tools {
 namespace {
 
-// U+FFFE and U+FFFF are characters, but not in XML (XML 1.0, section 2.2).
-std::string XmlLine(std::string_view line) {
-  return absl::StrReplaceAll(XmlEscaped(line), {{"\xEF\xBF\xBE", "?"}, {"\xEF\xBF\xBF", "?"}});
-}
-
 // `end` separates the lines. Attributes need an entity, since XML parsers turn a bare line break there into a space.
 std::string XmlLines(std::string_view text, const char* end) {
   std::vector<std::string> lines = absl::StrSplit(std::string(text), '\n');
   if (lines.size() > 1 && lines.back().empty()) lines.pop_back();
-  for (std::string& line : lines) line = XmlLine(line);
+  for (std::string& line : lines) line = XmlEscaped(line);
   return absl::StrJoin(lines, end);
 }
 

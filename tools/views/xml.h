@@ -9,9 +9,11 @@
 
 namespace tools {
 
-// For the content of an element.
+// For the content of an element. U+FFFE and U+FFFF are characters, but not in XML (XML 1.0, section 2.2).
 inline std::string XmlContent(std::string_view text) {
-  return absl::StrReplaceAll(scenarios::Printable(text), {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}});
+  return absl::StrReplaceAll(
+      scenarios::Printable(text),
+      {{"&", "&amp;"}, {"<", "&lt;"}, {">", "&gt;"}, {"\xEF\xBF\xBE", "?"}, {"\xEF\xBF\xBF", "?"}});
 }
 
 // For content, or for an attribute in double quotes.
