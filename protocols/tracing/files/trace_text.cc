@@ -5,6 +5,7 @@
 #include <map>
 #include <string>
 
+#include "protocols/tracing/files/debug_exporter.h"
 #include "protocols/tracing/files/inspected.h"
 #include "protocols/tracing/files/jaeger.h"
 #include "protocols/tracing/files/listed.h"
@@ -235,7 +236,11 @@ absl::Status NotTraces(std::string_view name) {
 
 absl::Status ReadTraceText(std::string_view text, std::string_view name, const TakeExport& take,
                            std::size_t* incomplete_line) {
-  return TraceText(text, name, take).Read(incomplete_line);
+  absl::Status read = ReadDebugExporter(text, name, take, incomplete_line);
+  if (absl::IsNotFound(read)) read = TraceText(text, name, take).Read(incomplete_line);
+  if (read.ok() || !HasDebugSummary(text) || text.find("Span #") != text.npos) return read;
+  return {read.code(),
+          std::string(read.message()) + "; the debug exporter prints whole spans only with `verbosity: detailed`"};
 }
 
 }  // namespace tracing::inline shipped

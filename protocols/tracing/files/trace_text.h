@@ -7,6 +7,8 @@
 // The objects may be on one line each, span many lines, or be in an array. In console output, other lines between the
 // spans are skipped. In all other formats, a line that is not JSON is an error. Objects without spans, such as metrics
 // that a collector wrote into the same file, count as empty exports.
+//
+// The text may also be a Collector's log (debug_exporter.h).
 #pragma once
 
 #include <string_view>
