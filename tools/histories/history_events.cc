@@ -54,14 +54,15 @@ Pair PairAt(EdnReader in) {
   return content.kind == Kind::kOpen ? Pair::kWithList : Pair::kWithOther;
 }
 
+bool IsEventType(std::string_view word) { return word == "invoke" || word == "ok" || word == "fail" || word == "info"; }
+
 constexpr std::string_view kBlanks = " \t";
 
 // The position of ":invoke" or another event type, as a separate word that is not the first; npos: there is none.
 std::size_t PrintedTypeAt(std::string_view text) {
   for (std::size_t at = text.find(':'); at != text.npos; at = text.find(':', at + 1)) {
     const std::string_view word = text.substr(at + 1, text.find_first_of(kBlanks, at) - at - 1);
-    const bool is_type = word == "invoke" || word == "ok" || word == "fail" || word == "info";
-    if (is_type && at > 0 && kBlanks.find(text[at - 1]) != kBlanks.npos) return at;
+    if (IsEventType(word) && at > 0 && kBlanks.find(text[at - 1]) != kBlanks.npos) return at;
   }
   return text.npos;
 }
@@ -89,6 +90,12 @@ absl::Status HistoryEvents::Read(const Record& record) {
   const absl::StatusOr<Event> event = printed_ ? ReadPrinted() : ReadEvent();
   if (!event.ok()) return event.status();
   const std::optional<Piece>& process = (*event)[Field::kProcess];
+  if ((!process || process->kind == Kind::kNull) && MayStandAlone(*event)) {
+    if (to_.NoteOmissions({.processes = true, .calls = true}))
+      return Problem(Field::kProcess, std::string(kWantAllOrNone));
+    const absl::StatusOr<std::int64_t> at = PlaceInOrder(*event);
+    return at.ok() ? ReadAlone(*event, record.number, *at) : at.status();
+  }
   if (!process) return Problem(Field::kProcess, "missing; want the number of the client, or a name such as nemesis");
   if (IsWord(*process) && !IntegerOf(process->text)) return absl::OkStatus();
   const absl::StatusOr<std::int64_t> client = ReadInteger(*event, Field::kProcess);
@@ -97,8 +104,18 @@ absl::Status HistoryEvents::Read(const Record& record) {
     return Problem(Field::kProcess, "want a number from 0 to 2147483647, got " + std::to_string(*client));
   const absl::StatusOr<std::int64_t> at = PlaceInOrder(*event);
   if (!at.ok()) return at.status();
-  const bool calls = (*event)[Field::kType] && (*event)[Field::kType]->text == "invoke";
+  const bool calls = event->TextOf(Field::kType) == "invoke";
   const auto number = static_cast<std::uint32_t>(*client);
+  const bool is_first = to_.history.operations.empty() && !kafka_;
+  if (is_first && KafkaEvents::Recognises(event->TextOf(Field::kF), ValueReader(*event))) kafka_.emplace(to_);
+  if (kafka_) return ReadKafka(*event, number, *at);
+  const bool is_alone = !calls && (!to_.omissions || to_.omissions->calls) && MayStandAlone(*event);
+  if (const auto mixed = calls || is_alone ? to_.NoteOmissions({.calls = is_alone}) : std::nullopt) {
+    return mixed == Omissions::Kind::kProcess
+               ? Problem(Field::kProcess, std::string(kWantAllOrNone))
+               : Problem(Field::kType, "a call, but the first outcome had none; want the history from its beginning");
+  }
+  if (is_alone) return ReadAlone(*event, number, *at);
   return calls ? Call(*event, number, *at) : Return(*event, number, *at);
 }
 
@@ -198,7 +215,8 @@ bool HistoryEvents::HasSteps(const Event& event) const {
   const Piece step = in.Next();
   if (!event[Field::kF]) return step.kind == Kind::kOpen || step.kind == Kind::kClose;
   const Piece name = in.Next();
-  return step.kind == Kind::kOpen && name.kind == Kind::kName && StepNamed(name.text);
+  return step.kind == Kind::kOpen && (name.kind == Kind::kName || event.TextOf(Field::kF) == "txn") &&
+         StepNamed(name.text);
 }
 
 absl::StatusOr<Function> HistoryEvents::ReadFunction(const Event& event) const {
@@ -208,7 +226,8 @@ absl::StatusOr<Function> HistoryEvents::ReadFunction(const Event& event) const {
   if (!IsWord(*f)) return Problem(Field::kF, "want a name such as read, got " + InWords(*f));
   const std::optional<Function> function = FunctionNamed(f->text);
   if (!function) return Problem(Field::kF, UnknownFunction(f->text));
-  if (*function > Function::kTransaction) return Problem(Field::kF, "streams are read only in faultline's own format");
+  if (*function > Function::kTransaction)
+    return Problem(Field::kF, "want a stream in faultline's format, or only the events of Jepsen's Kafka workload");
   return *function;
 }
 
@@ -262,23 +281,98 @@ absl::Status HistoryEvents::Return(const Event& event, std::uint32_t process, st
   if (event[Field::kF] && FunctionNamed(event[Field::kF]->text) != operation.function)
     return Problem(Field::kF, "want " + std::string(consistency::NameOf(operation.function)) + ", which line " +
                                   std::to_string(operation.line) + " called, got " + InWords(*event[Field::kF]));
-  if (type == "info") return absl::OkStatus();
-  operation.returned = at;
-  operation.outcome = type == "ok" ? Outcome::kOk : Outcome::kRefused;
-  if (type == "fail" || operation.function == Function::kCas) return absl::OkStatus();
-  const bool answers = Answers(operation.function);
-  if (!event[Field::kValue] && answers && operation.function != Function::kAcquire)
+  if (type != "info") {
+    operation.returned = at;
+    operation.outcome = type == "ok" ? Outcome::kOk : Outcome::kRefused;
+  }
+  if (!Answers(function_)) return ReadChosenValue(event, operation);
+  if (type != "ok") return absl::OkStatus();
+  if (!event[Field::kValue] && function_ != Function::kAcquire)
     return Problem(Field::kValue, "missing; want the value that the " +
                                       std::string(consistency::NameOf(operation.function)) +
                                       " gave, nil if there was nothing");
-  // Some stores choose the value to add themselves, and report it in the reply.
-  const bool chosen = !answers && operation.argument == to_.history.values.Null() && event[Field::kValue];
-  if (!answers && !chosen) return absl::OkStatus();
   std::uint32_t key = 0;
   Content content;
   if (absl::Status read = ReadContent(event, key, content); !read.ok()) return read;
-  (answers ? operation.result : operation.argument) = ArgumentOf(operation.function, ValueOf(content));
+  operation.result = ArgumentOf(function_, ValueOf(content));
   if (function_ == Function::kDrain && content.is_set) operation.argument = to_.history.values.String("unordered");
+  return absl::OkStatus();
+}
+
+// A client or its store may choose a value after the call, which then has nil. Any outcome may name that value. But the
+// value of an :info or :fail may also be an error, such as :timed-out.
+absl::Status HistoryEvents::ReadChosenValue(const Event& event, Operation& operation) {
+  Values& values = to_.history.values;
+  const auto is_null = [&](ValueId value) { return values.kind(value) == Values::Kind::kNull; };
+  const bool is_pair = keys_ == Keys::kUndecided, is_cas = function_ == Function::kCas;
+  const bool is_open = is_null(is_pair ? values.list(operation.argument)[1] : operation.argument) ||
+                       (is_cas && is_null(operation.expected));
+  if (!is_open || !event[Field::kValue] || (is_pair && PairAt(ValueReader(event)) == Pair::kNone))
+    return absl::OkStatus();
+  const bool may_be_error = operation.outcome != Outcome::kOk || is_cas;
+  if (may_be_error && function_ == Function::kWrite && event[Field::kValue]->kind == Kind::kName)
+    return absl::OkStatus();
+  std::uint32_t key = 0;
+  Content content;
+  if (absl::Status read = ReadContent(event, key, content); !read.ok()) return may_be_error ? absl::OkStatus() : read;
+  if (!is_cas) {
+    operation.argument = is_pair ? ValueOf(content) : ArgumentOf(function_, ValueOf(content));
+  } else if (content.elements.size() == 2) {
+    operation.expected = Flat(content.elements[0]);
+    operation.argument = Flat(content.elements[1]);
+  }
+  return absl::OkStatus();
+}
+
+EdnReader HistoryEvents::ValueReader(const Event& event) const {
+  return EdnReader(event[Field::kValue] ? record_->text.substr(event.value_at) : "");
+}
+
+absl::Status HistoryEvents::ReadKafka(const Event& event, std::uint32_t process, std::int64_t at) {
+  keys_ = Keys::kNotInValues;
+  function_ = Function::kSend;
+  absl::Status of_values;
+  const auto read_value = [&](EdnReader& in, Piece first) {
+    const absl::StatusOr<ValueId> value = ReadValue(in, first, 1);
+    of_values.Update(value.status());
+    return value.ok() ? std::optional(*value) : std::nullopt;
+  };
+  const std::string problem = kafka_->Read({event.TextOf(Field::kType), event.TextOf(Field::kF), ValueReader(event),
+                                            process, at, record_->number, event.TextOf(Field::kSeek) == "true"},
+                                           read_value);
+  return !of_values.ok() || problem.empty() ? of_values : Problem(problem);
+}
+
+// ---- Transactions ----
+
+bool HistoryEvents::MayStandAlone(const Event& event) const {
+  if (!to_.allows_omissions || kafka_ || !IsEventType(event.TextOf(Field::kType))) return false;
+  return HasSteps(event) || event.TextOf(Field::kF) == "txn" ||
+         (!event[Field::kF] && to_.omissions && to_.omissions->calls);
+}
+
+// An event that no process pairs with another. A call counts only if no outcome has the same first write.
+absl::Status HistoryEvents::ReadAlone(const Event& event, std::uint32_t process, std::int64_t at) {
+  keys_ = Keys::kNotInValues;
+  function_ = Function::kTransaction;
+  const std::string_view type = event.TextOf(Field::kType);
+  Operation transaction{.process = process,
+                        .function = function_,
+                        .outcome = Outcome::kUnknown,
+                        .key = to_.KeyOf(""),
+                        .called = at,
+                        .line = record_->number};
+  absl::Status read = type == "invoke" ? ReadSteps(event, transaction) : EndTransaction(event, transaction, type, at);
+  if (!read.ok()) return read;
+  if (type != "invoke") to_.history.operations.push_back(transaction);
+  const auto steps = to_.history.StepsOf(transaction);
+  const auto write = std::ranges::find_if(steps, [](const auto& step) { return step.function != Function::kRead; });
+  if (write == steps.end()) return absl::OkStatus();
+  if (type == "invoke") {
+    unpaired_[{write->key, write->value}] = transaction;
+  } else {
+    unpaired_.erase({write->key, write->value});
+  }
   return absl::OkStatus();
 }
 
@@ -288,7 +382,13 @@ absl::Status HistoryEvents::EndTransaction(const Event& event, Operation& transa
     transaction.returned = at;
     transaction.outcome = type == "ok" ? Outcome::kOk : Outcome::kRefused;
   }
-  if (type != "ok") return transaction.steps == 0 && HasSteps(event) ? ReadSteps(event, transaction) : absl::OkStatus();
+  if (type != "ok") {
+    const auto lacks_value = [&](const consistency::Step& step) {
+      return step.function != Function::kRead && to_.history.values.kind(step.value) == Values::Kind::kNull;
+    };
+    const bool is_open = transaction.steps == 0 || std::ranges::any_of(to_.history.StepsOf(transaction), lacks_value);
+    return is_open && HasSteps(event) ? ReadSteps(event, transaction) : absl::OkStatus();
+  }
   if (!event[Field::kValue] || event[Field::kValue]->kind == Kind::kNull)
     return Problem(Field::kValue, "missing; want the steps, with the results of the reads");
   return ReadSteps(event, transaction);
@@ -340,6 +440,8 @@ absl::StatusOr<consistency::Step> HistoryEvents::ReadStep(EdnReader& in) {
 }
 
 absl::Status HistoryEvents::Finish() {
+  if (kafka_) kafka_->Finish();
+  for (const auto& [write, call] : unpaired_) to_.history.operations.push_back(call);
   if (keys_ == Keys::kUndecided) Settle(Keys::kNotInValues);
   if (last_index_ || !timed_ || ascending_) return absl::OkStatus();
   std::vector<std::uint32_t> order(times_.size());

@@ -15,6 +15,8 @@
 //
 //   INFO  jepsen.util - 0  :invoke  :write  4
 //
+// Transactions may lack their calls or their processes, as in Elle's examples. kafka_events.h reads streams.
+//
 // Events are ordered by :index. Without it they are ordered by :time if all have one, since the logs of several clients
 // may be concatenated. Otherwise they keep the order of the file.
 #pragma once
@@ -22,6 +24,7 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -33,6 +36,7 @@
 #include "tools/histories/edn_reader.h"
 #include "tools/histories/history_builder.h"
 #include "tools/histories/history_records.h"
+#include "tools/histories/kafka_events.h"
 
 namespace tools {
 
@@ -48,14 +52,16 @@ class HistoryEvents {
   absl::Status Finish();
 
  private:
-  enum class Field : std::uint8_t { kType, kF, kProcess, kKey, kValue, kTime, kIndex };
-  static constexpr std::array<std::string_view, 7> kNames{"type", "f", "process", "key", "value", "time", "index"};
+  enum class Field : std::uint8_t { kType, kF, kProcess, kKey, kValue, kTime, kIndex, kSeek };
+  static constexpr std::array<std::string_view, 8> kNames{"type",  "f",    "process", "key",
+                                                          "value", "time", "index",   "seek-to-beginning?"};
   static constexpr std::size_t Place(Field field) { return static_cast<std::size_t>(field); }
 
   struct Event {
-    std::array<std::optional<EdnReader::Piece>, 7> fields;  // the first token of each value
-    std::size_t value_at = 0;                               // offset in the record
+    std::array<std::optional<EdnReader::Piece>, kNames.size()> fields;  // the first token of each value
+    std::size_t value_at = 0;                                           // offset in the record
     const std::optional<EdnReader::Piece>& operator[](Field field) const { return fields[Place(field)]; }
+    [[nodiscard]] std::string_view TextOf(Field field) const { return (*this)[field] ? (*this)[field]->text : ""; }
   };
   // A value without its key. It may be a list.
   struct Content {
@@ -77,7 +83,13 @@ class HistoryEvents {
   absl::StatusOr<consistency::Function> ReadFunction(const Event& event) const;
   absl::Status Call(const Event& event, std::uint32_t process, std::int64_t at);
   absl::Status Return(const Event& event, std::uint32_t process, std::int64_t at);
+  absl::Status ReadChosenValue(const Event& event, consistency::Operation& operation);
 
+  [[nodiscard]] EdnReader ValueReader(const Event& event) const;
+  absl::Status ReadKafka(const Event& event, std::uint32_t process, std::int64_t at);
+
+  [[nodiscard]] bool MayStandAlone(const Event& event) const;
+  absl::Status ReadAlone(const Event& event, std::uint32_t process, std::int64_t at);
   absl::Status EndTransaction(const Event& event, consistency::Operation& transaction, std::string_view type,
                               std::int64_t at);
   absl::Status ReadSteps(const Event& event, consistency::Operation& transaction);
@@ -102,6 +114,9 @@ class HistoryEvents {
   std::unordered_map<std::uint32_t, std::uint32_t> open_;  // by process: the index of its pending operation
   consistency::Function function_{};                       // of the event being read
   Keys keys_ = Keys::kUndecided;
+  std::optional<KafkaEvents> kafka_;  // set if the first event of a client belongs to that workload
+  // The pending calls of transactions without a process, by the key and value of their first write.
+  std::map<std::pair<std::uint32_t, consistency::ValueId>, consistency::Operation> unpaired_;
 
   std::optional<std::int64_t> last_index_;
   std::vector<std::int64_t> times_;  // of all events, where they have no index

@@ -69,6 +69,8 @@ class HistoryReader {
 
   std::uint64_t lines() const { return log_ ? log_->lines() : records_.lines(); }
   void RefuseMaps() { built_.reads_maps = false; }
+  void AllowOmissions() { built_.allows_omissions = true; }
+  [[nodiscard]] Omissions omissions() const { return built_.omissions.value_or(Omissions{}); }
 
  private:
   absl::Status Split(std::string_view text);
@@ -177,10 +179,23 @@ absl::Status HistoryReader::Take(const Record& record) {
   }
   recognised_ = true;
   const std::size_t after = history.operations.size() + history.audits.size();
-  if (after > before && before == limits_.operations) return problem(limits_.operations, " operations");
+  if (after > limits_.operations) return problem(limits_.operations, " operations");
   if (history.values.size() > limits_.values) return problem(limits_.values, " different values");
   if (history.steps.size() > limits_.values) return problem(limits_.values, " steps of transactions");
   return absl::OkStatus();
+}
+
+// Most stores lack a key until its first change. So a counter, set or list that reads null is in its initial state.
+void FillAbsentKeys(consistency::ModelKind model, History& history) {
+  using consistency::ModelKind;
+  if (model != ModelKind::kCounter && model != ModelKind::kSet && model != ModelKind::kListAppend) return;
+  consistency::Values& values = history.values;
+  const auto is_null = [&](ValueId value) { return values.kind(value) == consistency::Values::Kind::kNull; };
+  for (Operation& read : history.operations) {
+    if (read.function != Function::kRead || read.outcome != Outcome::kOk || !is_null(read.result)) continue;
+    read.result = consistency::kNull;
+    if (is_null(read.result)) read.result = model == ModelKind::kCounter ? values.Integer(0) : values.List({});
+  }
 }
 
 // ---- Files ----
@@ -240,6 +255,10 @@ void WriteLine(const History& history, const Operation& operation, JsonWriter& o
   if (operation.version != 0) number("version", operation.version);
   if (operation.called_ns >= 0) number("start_ns", operation.called_ns);
   if (operation.returned_ns >= 0) number("end_ns", operation.returned_ns);
+  if (operation.is_final) {
+    out.Key("final");
+    out.Bool(true);
+  }
   out.EndObject();
 }
 
@@ -276,11 +295,12 @@ absl::StatusOr<History> ParseHistory(std::string_view text, const std::string& n
 }
 
 absl::StatusOr<History> ReadHistory(const std::string& path, const HearLines& hear, const Initial& initial,
-                                    const consistency::Model* model) {
+                                    const consistency::Model* model, Omissions* omissions) {
   absl::StatusOr<File> file = Open(path);
   if (!file.ok()) return file.status();
   HistoryReader reader(HistoryName(path), {}, initial);
   if (model != nullptr && model->kind != consistency::ModelKind::kBank) reader.RefuseMaps();
+  if (omissions != nullptr) reader.AllowOmissions();
   std::string piece(kPieceBytes, '\0');
   while (const std::size_t got = std::fread(piece.data(), 1, piece.size(), file->get())) {
     if (absl::Status added = reader.Add(std::string_view(piece).substr(0, got)); !added.ok()) return added;
@@ -288,7 +308,10 @@ absl::StatusOr<History> ReadHistory(const std::string& path, const HearLines& he
   }
   if (std::ferror(file->get()) != 0)
     return absl::InvalidArgumentError(HistoryName(path) + ": cannot read: " + std::strerror(errno));
-  return reader.Finish();
+  absl::StatusOr<History> history = reader.Finish();
+  if (history.ok() && model != nullptr) FillAbsentKeys(model->kind, *history);
+  if (omissions != nullptr) *omissions = reader.omissions();
+  return history;
 }
 
 std::string PrintHistory(const History& history) {
@@ -328,7 +351,8 @@ void WriteOutcome(Outcome outcome, JsonWriter& out) {
 
 void WriteValueField(const History& history, const Operation& operation, JsonWriter& out) {
   const bool answers = Answers(operation.function);
-  if (answers && operation.outcome != Outcome::kOk) return;
+  const bool names_element = MayNameElement(operation) && operation.result != consistency::kNull;
+  if (answers && operation.outcome != Outcome::kOk && !names_element) return;
   out.Key("value");
   if (operation.function == Function::kTransaction) return WriteSteps(history, operation, out);
   const bool is_cas = operation.function == Function::kCas;

@@ -41,10 +41,10 @@ using Initial = std::variant<std::monostate, std::int64_t, std::string>;
 using HearLines = std::function<void(std::uint64_t lines)>;
 
 // "-" is standard input. Lines may come in any order; the result is sorted. With a `model`, maps are
-// accepted only if it is the bank.
+// accepted only if it is the bank. Transactions may lack processes or times only if `omissions` can report that.
 absl::StatusOr<consistency::History> ReadHistory(const std::string& path, const HearLines& hear = {},
-                                                 const Initial& initial = {},
-                                                 const consistency::Model* model = nullptr);
+                                                 const Initial& initial = {}, const consistency::Model* model = nullptr,
+                                                 Omissions* omissions = nullptr);
 
 // The same for a text in memory.
 absl::StatusOr<consistency::History> ParseHistory(std::string_view text, const std::string& name,

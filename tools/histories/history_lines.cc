@@ -27,9 +27,9 @@ bool MayNest(Function function) { return function == Function::kTransaction || f
 
 // ---- Fields ----
 
-enum class Column { kProcess, kF, kKey, kValue, kStart, kEnd, kOk, kReplica, kVersion, kStartNs, kEndNs };
-constexpr std::array<std::string_view, 11> kFields{"process", "f",       "key",     "value",    "start", "end",
-                                                   "ok",      "replica", "version", "start_ns", "end_ns"};
+enum class Column { kProcess, kF, kKey, kValue, kStart, kEnd, kOk, kReplica, kVersion, kStartNs, kEndNs, kFinal };
+constexpr std::array<std::string_view, 12> kFields{"process", "f",       "key",     "value",    "start",  "end",
+                                                   "ok",      "replica", "version", "start_ns", "end_ns", "final"};
 constexpr std::uint32_t Bit(Column field) { return 1u << static_cast<int>(field); }
 
 constexpr std::uint32_t kFieldsOfAudits = Bit(Column::kF) | Bit(Column::kReplica) | Bit(Column::kKey) |
@@ -54,6 +54,7 @@ struct Line {
   std::uint64_t version = 0;
   std::int64_t start_ns = -1;
   std::int64_t end_ns = -1;
+  bool is_final = false;
 
   bool Has(Column field) const { return (given & Bit(field)) != 0; }
 };
@@ -127,6 +128,9 @@ void LineReader::ReadField(Column field) {
       return;
     case Column::kStartNs:
       line_.start_ns = ReadNanoseconds();
+      return;
+    case Column::kFinal:
+      line_.is_final = in_.ReadBool();
       return;
     case Column::kEndNs:
       line_.end_ns = ReadNanoseconds();
@@ -283,6 +287,15 @@ absl::Status CheckOperation(const Line& line, const LineProblem& problem) {
   return CheckValue(line, problem);
 }
 
+// The line's number stands in for a missing process, and for missing times.
+Omissions FillOmissions(Line& line, std::uint32_t number) {
+  const Omissions omitted{!line.Has(Column::kProcess), !line.Has(Column::kStart) && !line.Has(Column::kEnd)};
+  if (omitted.processes) line.process = number;
+  if (omitted.calls) line.end = line.start = number;
+  line.given |= Bit(Column::kProcess) | (omitted.calls ? Bit(Column::kStart) : 0);
+  return omitted;
+}
+
 absl::Status CheckAudit(const Line& line, const LineProblem& problem) {
   if (const std::uint32_t foreign = line.given & ~kFieldsOfAudits; foreign != 0)
     return problem(static_cast<Column>(std::countr_zero(foreign)),
@@ -317,7 +330,8 @@ Operation OperationOf(const Line& line, std::uint32_t number, HistoryBuilder& to
                       .replica = static_cast<std::int32_t>(line.replica),
                       .version = line.version,
                       .called_ns = line.start_ns,
-                      .line = number};
+                      .line = number,
+                      .is_final = line.is_final};
   if (operation.outcome != Outcome::kUnknown) {
     operation.returned = *line.end;
     operation.returned_ns = line.end_ns;
@@ -333,7 +347,7 @@ Operation OperationOf(const Line& line, std::uint32_t number, HistoryBuilder& to
     operation.steps = static_cast<std::uint32_t>(line.elements.size());
   } else if (!Answers(operation.function)) {
     operation.argument = ValueOf(line, to.history.values);
-  } else if (operation.outcome == Outcome::kOk) {
+  } else if (operation.outcome == Outcome::kOk || MayNameElement(operation)) {
     operation.result = ValueOf(line, to.history.values);
   }
   return operation;
@@ -360,11 +374,16 @@ absl::Status AddSteps(const Line& line, const LineProblem& problem, HistoryBuild
 
 absl::Status HistoryLines::Read(const Record& record) {
   JsonReader in(record.text, name_, record.line, JsonReader::kDefaultDepth, record.column);
-  const Line line = LineReader(in, to_.history.values).Read();
+  Line line = LineReader(in, to_.history.values).Read();
   if (!in.ok()) return in.status();
   const LineProblem problem(name_, record);
   if (!line.Has(Column::kF)) return problem(Column::kF, "missing; want the operation's name, such as \"read\"");
   if (line.nests && (line.audit || !MayNest(line.function))) return problem(Column::kValue, std::string(kNoNesting));
+  if (to_.allows_omissions && line.function == Function::kTransaction) {
+    if (const std::optional<Omissions::Kind> mixed = to_.NoteOmissions(FillOmissions(line, record.number)))
+      return problem(mixed == Omissions::Kind::kProcess ? Column::kProcess : Column::kStart,
+                     std::string(kWantAllOrNone));
+  }
   if (absl::Status valid = line.audit ? CheckAudit(line, problem) : CheckOperation(line, problem); !valid.ok())
     return valid;
   if (!line.audit) {
