@@ -139,6 +139,8 @@ struct CheckOptions {
   OutputOptions output;
   std::vector<std::string> folders{};  // with the logs of real nodes, in place of a history
   std::string picture{};               // an SVG file for the cycle of a counterexample; empty: none
+  bool workload = false;               // judge by the rules of the model's built-in workload
+  core::Duration lease{};              // a lock lasts at least this long; 0: not stated
 };
 
 struct ListOptions {

@@ -18,6 +18,7 @@ MAY_NAME_INVARIANTS = {
     "sim/node_crash.h": "it defines kNoCrash",
     "sim/run.cc": "no-crash can hold without any fact",
     "tools/commands/fuzz_command.cc": "JUnit has the totals of spans in the test of completeness",
+    "tools/commands/list_command.cc": "a consistency of queues has the same name as the invariant exactly-once",
     "tools/commands/run_command.cc": "it measures a whole outage, and adds the totals of spans to JUnit",
     "tools/comparing/pipeline_model.cc": "it translates the invariants of real collectors into those of the model",
     "tools/experiments/released_edits.cc": "the released function Excuse applies only to progress",

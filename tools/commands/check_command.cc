@@ -1,4 +1,5 @@
 // check: checks a client history from any source, or the logs of a real cluster.
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <algorithm>
@@ -16,7 +17,9 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "invariants/consistency/check.h"
+#include "invariants/workloads/ledger.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
 #include "protocols/tracing/json.h"
@@ -27,6 +30,7 @@
 #include "tools/commands/command.h"
 #include "tools/comparing/comparison.h"
 #include "tools/histories/history_file.h"
+#include "tools/histories/workload_rules.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/cluster_report.h"
 #include "tools/views/cycle_picture.h"
@@ -132,15 +136,60 @@ absl::Status CheckInitial(const Initial& initial, const Model& model) {
                     : absl::InvalidArgumentError("--initial: " + scenarios::Printable(std::string(valid.message())));
 }
 
-// The consistencies to check, in order.
+// Whether only workloads define this consistency, such as `lease`.
+bool IsOfWorkloadsOnly(std::string_view name) {
+  return consistency::FindConsistency(name) == nullptr && !WorkloadsWith(name).empty();
+}
+
+bool UsesWorkload(const CheckOptions& options) { return options.workload || IsOfWorkloadsOnly(options.consistency); }
+
+absl::Status CheckWorkloadOptions(const CheckOptions& options, const Model& model) {
+  if (options.lease != core::Duration{} && options.consistency != "lease")
+    return absl::InvalidArgumentError("--lease: needs --consistency lease");
+  if (!UsesWorkload(options)) return absl::OkStatus();
+  if (options.initial || options.max_steps || options.max_bytes || options.consistency == kAll)
+    return absl::InvalidArgumentError(
+        "a workload's rules take one consistency, and no --initial, --max-steps or --max-memory");
+  const ConsistencyName* const named = consistency::FindConsistency(options.consistency);
+  const std::string level(named != nullptr ? consistency::Describe(StrongestFor(model, named->consistency)).name
+                                           : options.consistency);
+  const std::vector<std::string_view> models = WorkloadsWith(level);
+  if (std::ranges::count(models, model.name) > 0) return absl::OkStatus();
+  if (models.empty()) return absl::InvalidArgumentError("--workload: no workload has the consistency " + level);
+  return absl::InvalidArgumentError("--model: the workloads with the consistency " + level + " are " +
+                                    absl::StrJoin(std::vector<std::string>(models.begin(), models.end()), ", "));
+}
+
+// Real time contains the order of each process, so a level with real time needs no processes.
+absl::Status CheckOmissions(Omissions omissions, Consistency level) {
+  const bool needs_times = consistency::Implies(level, Consistency::kStrongSnapshotIsolation);
+  const bool needs_processes = consistency::Implies(level, Consistency::kStrongSessionSnapshotIsolation);
+  if (needs_times ? !omissions.calls : !needs_processes || !omissions.processes) return absl::OkStatus();
+  return absl::InvalidArgumentError(
+      std::string(consistency::Describe(level).name) + " needs the " + (needs_times ? "start and end" : "process") +
+      " of each transaction; without that, use --consistency serializable or a weaker level");
+}
+
+// Whether `path` is the history's file, also if that is standard input.
+bool IsTheHistory(const std::string& path, const std::string& history) {
+  struct stat output {
+  }, input{};
+  if (::stat(path.c_str(), &output) != 0) return false;
+  const int result = history == "-" ? ::fstat(STDIN_FILENO, &input) : ::stat(history.c_str(), &input);
+  return result == 0 && input.st_dev == output.st_dev && input.st_ino == output.st_ino;
+}
+
+// The consistencies to check, in order. One that only workloads define reads a history as linearizability does.
 absl::StatusOr<std::vector<Consistency>> ConsistenciesOf(const std::string& name, const Model& model,
                                                          const History& history) {
   if (const ConsistencyName* one = consistency::FindConsistency(name))
     return std::vector{StrongestFor(model, one->consistency)};
+  if (IsOfWorkloadsOnly(name)) return std::vector{Consistency::kLinearizable};
   if (name != kAll) {
     std::vector<std::string_view> names = NamesOf(consistency::Consistencies());
     for (const ConsistencyName& guarantee : consistency::CoordinationGuarantees()) names.push_back(guarantee.name);
     for (const ConsistencyName& level : consistency::IsolationLevels()) names.push_back(level.name);
+    for (const std::string_view level : ConsistenciesOfWorkload(model.name)) names.push_back(level);
     names.push_back(kAll);
     return Unknown("--consistency", "consistency", name, std::move(names), "consistencies");
   }
@@ -168,6 +217,21 @@ Judgement Settled(Judgement judgement, const History& history, Consistency consi
   return judgement;
 }
 
+// A removal whose client never named its element may have taken any element of its set.
+Judgement DoubtUnnamedRemovals(Judgement judgement, const History& history) {
+  if (judgement.verdict != Verdict::kViolated) return judgement;
+  const auto unnamed = std::ranges::find_if(history.operations, [](const consistency::Operation& o) {
+    return o.function == consistency::Function::kRemove && o.outcome == consistency::Outcome::kUnknown &&
+           o.argument == consistency::kNull;
+  });
+  if (unnamed == history.operations.end()) return judgement;
+  judgement.verdict = Verdict::kInconclusive;
+  judgement.reason =
+      "the reads do not fit, but the remove of line " + std::to_string(unnamed->line) + " names no element";
+  judgement.counterexample.reset();
+  return judgement;
+}
+
 Judgement ImpliedBy(const std::pair<Consistency, std::uint64_t>& stronger) {
   Judgement judgement;
   judgement.verdict = Verdict::kHolds;
@@ -183,10 +247,11 @@ int ExitCodeOfVerdict(Verdict verdict) {
 
 class CheckSession {
  public:
-  CheckSession(const CheckOptions& options, Model model, History history)
+  CheckSession(const CheckOptions& options, Model model, History history, Omissions omissions)
       : options_(options),
         model_(std::move(model)),
         history_(std::move(history)),
+        omissions_(omissions),
         name_(HistoryName(options.history)),
         style_(StyleOf(options.output.color)) {
     limits_.max_steps = options.max_steps.value_or(limits_.max_steps);
@@ -200,6 +265,8 @@ class CheckSession {
   int All(const std::vector<Consistency>& consistencies);
 
  private:
+  [[nodiscard]] std::string_view LevelOf(Consistency consistency) const;
+  [[nodiscard]] absl::Status Validate(Consistency consistency) const;
   std::string Where(const absl::Status& invalid) const;
   Judgement Judge(Consistency consistency, bool explain) const;
   void Report(Consistency consistency, const Judgement& judgement) const;
@@ -212,6 +279,7 @@ class CheckSession {
   const CheckOptions& options_;
   const Model model_;
   const History history_;
+  const Omissions omissions_;
   const std::string name_;
   const Style style_;
   consistency::Options limits_;
@@ -219,7 +287,7 @@ class CheckSession {
 };
 
 int CheckSession::One(Consistency consistency) {
-  const absl::Status valid = consistency::Validate(history_, model_, consistency);
+  const absl::Status valid = Validate(consistency);
   if (!valid.ok()) return PrintErrors(absl::InvalidArgumentError(Where(valid)));
   const Judgement judgement = Judge(consistency, !options_.output.quiet || !options_.picture.empty());
   Report(consistency, judgement);
@@ -246,7 +314,7 @@ int CheckSession::All(const std::vector<Consistency>& consistencies) {
   std::vector<absl::Status> valid;
   for (const Consistency consistency : consistencies) {
     width_ = std::max(width_, consistency::Describe(consistency).name.size());
-    valid.push_back(consistency::Validate(history_, model_, consistency));
+    valid.push_back(Validate(consistency));
   }
   if (std::none_of(valid.begin(), valid.end(), [](const absl::Status& status) { return status.ok(); }))
     return PrintErrors(absl::InvalidArgumentError(Where(valid.front())));
@@ -279,6 +347,19 @@ int CheckSession::All(const std::vector<Consistency>& consistencies) {
   return code;
 }
 
+std::string_view CheckSession::LevelOf(Consistency consistency) const {
+  if (IsOfWorkloadsOnly(options_.consistency)) return options_.consistency;
+  return consistency::Describe(consistency).name;
+}
+
+absl::Status CheckSession::Validate(Consistency consistency) const {
+  absl::Status valid = consistency::Validate(history_, model_, consistency);
+  if (valid.ok()) valid = CheckOmissions(omissions_, consistency);
+  if (!valid.ok() || !UsesWorkload(options_)) return valid;
+  if (omissions_.calls) return absl::InvalidArgumentError("--workload needs the start and end of each transaction");
+  return ValidateForWorkload(history_, model_);
+}
+
 // Adds the file's name to an error from Validate, which names only the line and the field.
 std::string CheckSession::Where(const absl::Status& invalid) const {
   constexpr std::string_view kLine = "line ";
@@ -290,15 +371,22 @@ std::string CheckSession::Where(const absl::Status& invalid) const {
 }
 
 Judgement CheckSession::Judge(Consistency consistency, bool explain) const {
+  if (UsesWorkload(options_)) {
+    Judgement judgement = Settled(JudgeByWorkload(history_, model_, LevelOf(consistency)), history_, consistency);
+    if (!explain) judgement.counterexample.reset();
+    return options_.workload ? judgement : DoubtLastReads(history_, model_, judgement);
+  }
   consistency::Options limits = limits_;
   limits.explain = explain;
-  return Settled(consistency::Check(history_, model_, consistency, limits), history_, consistency);
+  return Settled(DoubtUnnamedRemovals(consistency::Check(history_, model_, consistency, limits), history_), history_,
+                 consistency);
 }
 
 void CheckSession::Report(Consistency consistency, const Judgement& judgement) const {
-  if (options_.output.json) return Print(JudgementJson(name_, history_, model_.name, consistency, judgement) + "\n");
+  if (options_.output.json)
+    return Print(JudgementJson(name_, history_, model_.name, consistency, judgement, LevelOf(consistency)) + "\n");
   if (options_.output.quiet && judgement.verdict == Verdict::kHolds) return;
-  Print(JudgementLine(name_, history_, consistency, judgement, style_, width_));
+  Print(JudgementLine(name_, history_, consistency, judgement, style_, width_, LevelOf(consistency)));
   if (consistency == Consistency::kConvergence) Print(FatesText());
   if (options_.output.verbose)
     Print("  searched " + Grouped(judgement.steps) + " steps, held at most " + Grouped(judgement.bytes) + " bytes\n");
@@ -327,7 +415,7 @@ void CheckSession::ReportUnjudged(Consistency consistency, const std::string& wh
 }
 
 std::string CheckSession::Typed(Consistency consistency, std::uint64_t steps, std::uint64_t bytes) const {
-  std::string line = CommandLine(options_, std::string(consistency::Describe(consistency).name));
+  std::string line = CommandLine(options_, std::string(LevelOf(consistency)));
   if (steps != consistency::Options().max_steps) line += " --max-steps " + std::to_string(steps);
   if (bytes != consistency::Options().max_bytes) line += " --max-memory " + std::to_string(bytes);
   return line;
@@ -337,7 +425,7 @@ std::string CheckSession::Typed(Consistency consistency, std::uint64_t steps, st
 std::string CheckSession::OtherReadings(Consistency consistency,
                                         const consistency::Counterexample& counterexample) const {
   std::string text;
-  if (counterexample.unwritten && !options_.initial) {
+  if (counterexample.unwritten && !options_.initial && !UsesWorkload(options_)) {
     CheckOptions begun = options_;
     begun.initial = TypedInitial(history_.values, *counterexample.unwritten);
     if (begun.initial)
@@ -355,6 +443,7 @@ std::string CheckSession::OtherReadings(Consistency consistency,
 std::string CheckSession::NextStep(Consistency consistency, const Judgement& judgement) const {
   const std::uint64_t steps = limits_.max_steps;
   const std::uint64_t bytes = limits_.max_bytes;
+  if (UsesWorkload(options_)) return "as data       " + Typed(consistency, steps, bytes) + " --format json\n";
   if (judgement.verdict == Verdict::kInconclusive && judgement.steps >= steps && steps < UINT64_MAX / 10)
     return "search more   " + Typed(consistency, steps * 10, bytes) + "\n";
   if (judgement.verdict == Verdict::kInconclusive && judgement.bytes >= bytes / 2 && bytes < UINT64_MAX / 4)
@@ -407,23 +496,28 @@ int CheckCommand(const CheckOptions& options) {
   // Validate the options first, since reading the file may take long.
   const absl::StatusOr<std::vector<Consistency>> known = ConsistenciesOf(options.consistency, *model, {});
   if (!known.ok()) return PrintErrors(known.status());
-  const absl::StatusOr<Initial> initial = InitialOf(options.initial);
+  if (absl::Status fits = CheckWorkloadOptions(options, *model); !fits.ok()) return PrintErrors(fits);
+  const bool has_balances = options.workload && model->kind == consistency::ModelKind::kBank;
+  const absl::StatusOr<Initial> initial =
+      has_balances ? Initial(invariants::workloads::kInitialBalance) : InitialOf(options.initial);
   if (!initial.ok()) return PrintErrors(initial.status());
   if (absl::Status begins = CheckInitial(*initial, *model); !begins.ok()) return PrintErrors(begins);
   Progress progress(options.output.progress);
   const auto hear = [&](std::uint64_t lines) {
     progress.Show("  reading " + HistoryName(options.history) + "  " + Grouped(lines) + " lines");
   };
-  absl::StatusOr<History> history = ReadHistory(options.history, hear, *initial, &*model);
+  Omissions omissions;
+  absl::StatusOr<History> history = ReadHistory(options.history, hear, *initial, &*model, &omissions);
   progress.Clear();
   if (!history.ok()) {
     const absl::Status other = scenarios::InsteadOfHistory(options.history);
     return PrintErrors(other.ok() ? history.status() : other);
   }
+  history->lease_ns = options.lease.count();
   const Model judged = ModelFor(*history, *model);
   CheckOptions for_hints = options;
   if (judged.kind != model->kind) for_hints.model = judged.name;
-  CheckSession session(for_hints, judged, *std::move(history));
+  CheckSession session(for_hints, judged, *std::move(history), omissions);
   const std::vector<Consistency> all = *ConsistenciesOf(options.consistency, judged, session.history());
   return options.consistency == kAll ? session.All(all) : session.One(all.front());
 }
@@ -445,6 +539,16 @@ void DescribeCheck(Command& command) {
       "the consistency to check: a name or column from `" + ProgramName() +
           " list consistencies`, or all "
           "(default: linearizable, strict-serializable for transactions, or the guarantee of a coordination model)");
+  command.Add("--workload", options.workload, "judge as a run of the model's workload does, with its final reads");
+  command.AddParsed("--lease DURATION", "with --consistency lease: a lock lasts at least this long",
+                    [&options](const std::string& typed) {
+                      const absl::StatusOr<core::Duration> lease = core::ParseDuration(typed);
+                      if (!lease.ok()) return lease.status();
+                      options.lease = *lease;
+                      const bool fits = lease->count() > 0 && lease->count() < kLatestTime;
+                      return fits ? absl::OkStatus()
+                                  : absl::InvalidArgumentError("want more than 0s, and less than 2^62 ns");
+                    });
   command.Add("--picture FILE", options.picture, "draw the counterexample into this SVG file");
   command.Add("--initial VALUE", options.initial, "the initial value of every key: 0, abc, '' (default: null)");
   command.AddCount("--max-steps", options.max_steps, "stop a search after this many steps");
@@ -455,7 +559,7 @@ void DescribeCheck(Command& command) {
     const consistency::ConsistencyName* guarantee = model == nullptr ? nullptr : consistency::GuaranteeOf(*model);
     if (guarantee != nullptr) options.consistency = guarantee->name;
     if (named) options.consistency = *named;
-    if (std::error_code error; std::filesystem::equivalent(options.picture, options.history, error))
+    if (IsTheHistory(options.picture, options.history))
       return absl::InvalidArgumentError("--picture: this is the history; want another file");
     if (!options.picture.empty() && (options.consistency == kAll || !options.folders.empty()))
       return absl::InvalidArgumentError("--picture: want one history and one consistency");
@@ -470,6 +574,8 @@ void DescribeCheck(Command& command) {
     if (named || options.initial || options.max_steps || options.max_bytes || options.model != CheckOptions().model)
       return absl::InvalidArgumentError(
           "a folder takes no --model, --consistency, --initial, --max-steps or --max-memory");
+    if (options.workload || options.lease != core::Duration{})
+      return absl::InvalidArgumentError("a folder takes no --workload or --lease");
     options.folders.insert(options.folders.begin(), options.history);
     return absl::OkStatus();
   });
@@ -497,7 +603,8 @@ std::string CommandLine(const CheckOptions& options, const std::string& consiste
   for (const std::string& folder : options.folders) folders += " " + ShellQuoted(folder);
   if (!folders.empty()) return ProgramName() + " check" + folders;
   return ProgramName() + " check " + ShellQuoted(options.history) + " --model " + ShellQuoted(options.model) +
-         " --consistency " + ShellQuoted(consistency) +
+         " --consistency " + ShellQuoted(consistency) + (options.workload ? " --workload" : "") +
+         (options.lease != core::Duration{} ? " --lease " + core::FormatDuration(options.lease) : "") +
          (!options.initial           ? ""
           : options.initial->empty() ? " --initial ''"  // nothing after "=" would take the next argument
                                      : " --initial=" + ShellQuoted(*options.initial));

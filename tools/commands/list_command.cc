@@ -93,6 +93,12 @@ std::vector<Item> ConsistencyItems() {
     for (const consistency::ConsistencyName& c : *names)
       items.push_back({std::string(c.name), std::string(c.summary), {}, "column", std::string(c.column)});
   }
+  for (const auto& [name, summary] :
+       {std::pair{"lease", "models lock and mutex: a lock may expire, but not before --lease"},
+        {"exactly-once", "model queue: each element arrives once, in any order"},
+        {"at-least-once", "model queue: each element arrives, in any order"},
+        {"none", "models set and counter: only final reads must have every acknowledged change"}})
+    items.push_back({name, summary, {}, "column", name});
   return items;
 }
 

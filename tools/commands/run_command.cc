@@ -18,6 +18,7 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
+#include "sim/programs/plan.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/exports.h"
@@ -69,13 +70,22 @@ std::vector<OutputFile> OutputsOfRun(const RunOptions& options) {
           {"--junit", options.junit}};
 }
 
-// The options with which `check` judges the history.
+// The options with which `check` judges the run's promise. Empty: the history alone does not show whether it was kept.
 std::string CheckOptionsOf(const Experiment& experiment) {
-  if (const auto* workload = programs::maelstrom::WorkloadOf(experiment.scenario.plan)) {
-    return " --model " + std::string(workload->model) +
-           (workload->eventual() ? "  # tests linearizability, which this workload does not promise" : "");
+  const sim::Plan& plan = experiment.scenario.plan;
+  if (const sim::WorkloadPlan& load = plan.workload; !load.model.empty()) {
+    return " --model " + load.model + (load.consistency.empty() ? "" : " --consistency " + load.consistency) +
+           " --workload" + (load.lease != core::Duration{} ? " --lease " + core::FormatDuration(load.lease) : "");
   }
-  return experiment.protocol->workload.empty() ? " --consistency all" : " --model " + experiment.protocol->workload;
+  if (const auto* workload = programs::maelstrom::WorkloadOf(plan))
+    return workload->eventual() ? "" : " --model " + std::string(workload->model);
+  if (!plan.programs)
+    return experiment.protocol->workload.empty() ? " --consistency all" : " --model " + experiment.protocol->workload;
+  using Promised = sim::programs::Consistency;
+  if (plan.programs->has_test || plan.programs->consistency == Promised::kNone) return "";
+  return plan.programs->consistency == Promised::kLinearizable
+             ? " --consistency linearizable"
+             : " --consistency sequential  # does not judge durability";
 }
 
 // An invariant is enabled as soon as its facts are declared, so a fact that is never announced leaves it inconclusive.
@@ -430,7 +440,7 @@ std::vector<TestCase> RunSession::TestCases() const {
 
 // Suggests the next command to type.
 void RunSession::PrintNextStep() {
-  if (kept_ && !options_.history.empty())
+  if (kept_ && !options_.history.empty() && !CheckOptionsOf(experiment_).empty())
     Print("judge         " + ProgramName() + " check " + ShellQuoted(options_.history) + CheckOptionsOf(experiment_) +
           "\n");
   if (kept_ && kept_->violation) {

@@ -84,11 +84,11 @@ void WriteLevelsAndCycle(const History& history, const Counterexample& counterex
   out.EndArray();
 }
 
-void WriteHead(const std::string& name, std::string_view model, consistency::Consistency consistency,
-               std::string_view verdict, std::string_view reason, JsonWriter& out) {
+void WriteHead(const std::string& name, std::string_view model, std::string_view level, std::string_view verdict,
+               std::string_view reason, JsonWriter& out) {
   Text("history", name, out);
   Text("model", model, out);
-  Text("consistency", consistency::Describe(consistency).name, out);
+  Text("consistency", level, out);
   Text("verdict", verdict, out);
   Text("reason", reason, out);
 }
@@ -96,10 +96,12 @@ void WriteHead(const std::string& name, std::string_view model, consistency::Con
 }  // namespace
 
 std::string JudgementJson(const std::string& name, const History& history, std::string_view model,
-                          consistency::Consistency consistency, const consistency::Judgement& judgement) {
+                          consistency::Consistency consistency, const consistency::Judgement& judgement,
+                          std::string_view level) {
   JsonWriter out;
   out.BeginObject();
-  WriteHead(name, model, consistency, VerdictName(judgement.verdict), judgement.reason, out);
+  WriteHead(name, model, level.empty() ? consistency::Describe(consistency).name : level,
+            VerdictName(judgement.verdict), judgement.reason, out);
   Whole("operations", history.operations.size(), out);
   Whole("judged", judgement.judged, out);
   Whole("steps", judgement.steps, out);
@@ -124,7 +126,7 @@ std::string UnjudgedJson(const std::string& name, std::string_view model, consis
                          std::string_view reason) {
   JsonWriter out;
   out.BeginObject();
-  WriteHead(name, model, consistency, "unjudged", reason, out);
+  WriteHead(name, model, consistency::Describe(consistency).name, "unjudged", reason, out);
   out.EndObject();
   return out.Take();
 }

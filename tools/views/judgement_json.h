@@ -9,9 +9,10 @@
 
 namespace tools {
 
-// One object.
+// One object. A `level` replaces the name of the consistency.
 std::string JudgementJson(const std::string& name, const consistency::History& history, std::string_view model,
-                          consistency::Consistency consistency, const consistency::Judgement& judgement);
+                          consistency::Consistency consistency, const consistency::Judgement& judgement,
+                          std::string_view level = {});
 
 // The object for a consistency that could not be checked: verdict "unjudged".
 std::string UnjudgedJson(const std::string& name, std::string_view model, consistency::Consistency consistency,

@@ -263,12 +263,12 @@ std::string_view VerdictName(Verdict verdict) {
 }
 
 std::string JudgementLine(const std::string& name, const History& history, consistency::Consistency consistency,
-                          const Judgement& judgement, const Style& style, std::size_t width) {
+                          const Judgement& judgement, const Style& style, std::size_t width, std::string_view level) {
   std::set<std::uint32_t> processes;
   for (const Operation& operation : history.operations) processes.insert(operation.process);
   std::string line = scenarios::Printable(name) + "  " +
-                     AlignedCell(std::string(consistency::Describe(consistency).name), width) + "  " +
-                     Painted(judgement.verdict, style) + "  judged " + Grouped(judgement.judged) +
+                     AlignedCell(std::string(level.empty() ? consistency::Describe(consistency).name : level), width) +
+                     "  " + Painted(judgement.verdict, style) + "  judged " + Grouped(judgement.judged) +
                      (consistency == consistency::Consistency::kConvergence
                           ? " last values, "
                           : " of " + Count(history.operations.size(), "operation") + ", ") +

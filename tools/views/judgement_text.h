@@ -15,10 +15,10 @@ namespace tools {
 std::string_view VerdictName(consistency::Verdict verdict);
 
 // x.jsonl  linearizable  violated  judged 9 998 of 10 000 operations, 4 processes, 3 keys
-// The name of the consistency is padded to `width` columns, to align several such lines.
+// The name of the consistency is padded to `width` columns, to align several such lines. A `level` replaces that name.
 std::string JudgementLine(const std::string& name, const consistency::History& history,
                           consistency::Consistency consistency, const consistency::Judgement& judgement,
-                          const Style& style, std::size_t width = 0);
+                          const Style& style, std::size_t width = 0, std::string_view level = {});
 
 // The description, the operations one per line, and the diagram.
 std::string CounterexampleText(const consistency::History& history, const consistency::Counterexample& counterexample);

@@ -40,6 +40,12 @@ def play(statuses, command, model, behaviour, *options):
     return faultline(statuses, command, "s.txtpb", "--allow-programs", "--jobs", "1", *options)
 
 
+def judge(model):
+    """The printed command accepts the history of a correct server."""
+    hints = play([0], "run", model, "correct", "--set", "swarm=", "--set", "run.duration=1s", "--history", "h.jsonl")
+    faultline([0], *re.search(r"^judge +\S+ (.*)", hints, re.MULTILINE)[1].split())
+
+
 def check(model, invariant):
     assert f"{runs} as expected" in play([0], "fuzz", model, "correct", "--runs", runs)
     # Transactions that only read succeed, so there `progress` is violated too.
@@ -62,3 +68,4 @@ with tempfile.TemporaryDirectory() as folder:
         (work / name).write_text(faultline([0], "list", name))
     for name in sys.argv[3:] or MODELS:
         check(name, MODELS[name])
+        judge(name)
