@@ -24,7 +24,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Cluster.programs Workload.client Workload.served_by Workload.consistency Workload.maelstrom Run.max_calls", 0},
     {"Cluster.threads Cluster.kernel Workload.value_size Workload.test Run.first_start", 0},
     {"Workload.model Workload.topology Expect.availability Expect.max_messages_per_operation", 0},
-    {"Expect.max_median_spread Expect.max_spread", 0},
+    {"Expect.max_median_spread Expect.max_spread Workload.lease", 0},
     {"Scenario.cluster Scenario.run Traces.generated", 100},
     {"Scenario.summary", 5, "A sentence."},
     {"Scenario.expect", 25},
