@@ -1,9 +1,8 @@
 #include "tools/experiments/hints.h"
 
 #include <algorithm>
-#include <functional>
-#include <iterator>
-#include <optional>
+#include <cstddef>
+#include <cstdint>
 #include <span>
 #include <string>
 #include <utility>
@@ -32,45 +31,81 @@ class ControlRuns {
     });
   }
 
-  bool FailsWithoutFaults(const RiskySetting& risk) {
-    if (!without_faults_) {
-      Experiment calm = experiment_;
-      calm.scenario.plan.faults.clear();
-      calm.scenario.plan.windows.reset();
-      without_faults_ = report_.windows.empty() ? report_ : RunControl(std::move(calm), request_.seed);
-    }
-    return Concerns(risk, *without_faults_);
+  // The settings that cure the run on their own.
+  [[nodiscard]] std::vector<RiskySetting> SoleCauses(std::vector<RiskySetting> risks) const {
+    std::erase_if(risks, [&](const RiskySetting& risk) {
+      return !IsCuredBy({&risk, 1}, request_.seed) || !CuresOtherSeeds(risk, {});
+    });
+    return risks;
   }
 
-  // Any change to a run can make a rare failure disappear by chance, but hardly those of several seeds.
-  [[nodiscard]] bool CuresOtherSeeds(const RiskySetting& risk) const {
-    constexpr std::uint64_t kTried = 8;
-    constexpr int kEnough = 2;
-    int cured = 0;
-    for (std::uint64_t step = 1; step <= kTried && cured < kEnough; ++step) {
-      if (!Concerns(risk, RunControl(experiment_, request_.seed + step))) continue;
-      if (!IsCuredBy({&risk, 1}, request_.seed + step)) return false;
-      ++cured;
+  // Each of several settings may be enough to cause the failure. It must do so while all the others are harmless.
+  [[nodiscard]] std::vector<RiskySetting> JointCauses(std::vector<RiskySetting> risks) const {
+    if (risks.size() < 2 || !IsCuredBy(risks, request_.seed)) return {};
+    std::vector<RiskySetting> causes;
+    for (std::size_t place = risks.size(); place-- > 0;) {
+      std::vector<RiskySetting> others = risks;
+      others.erase(others.begin() + static_cast<std::ptrdiff_t>(place));
+      if (CuresOtherSeeds(risks[place], others)) {
+        causes.insert(causes.begin(), risks[place]);
+      } else if (IsCuredBy(others, request_.seed)) {
+        risks = std::move(others);  // its needless cure could hide the harm of another setting
+      }
     }
-    return cured == kEnough;
-  }
-
-  // Longer timeouts need more time to settle, which must not hide the cure of a violation.
-  [[nodiscard]] bool IsCuredBy(std::span<const RiskySetting> risks, std::uint64_t seed) const {
-    Experiment cured = experiment_;
-    for (const RiskySetting& risk : risks) risk.cure(cured);
-    cured.scenario.plan.settles_until_done |= report_.violation.has_value();
-    const sim::Report control = RunControl(std::move(cured), seed);
-    const auto still_fails = [&](const sim::MonitorReport& monitor) {
-      const auto about = [&](const RiskySetting& risk) { return IsAbout(risk, monitor.name); };
-      const bool has_failed = monitor.outcome == sim::Outcome::kViolated || monitor.undecided;
-      return has_failed && !IsBesideViolation(monitor.name) && std::ranges::any_of(risks, about);
-    };
-    return !control.monitors.empty() && control.cut_short.empty() && !control.violation &&
-           std::ranges::none_of(control.monitors, still_fails);
+    return causes;
   }
 
  private:
+  // A sign test. If the setting is innocent, its cure is as likely to break a seed as to mend one. So it mends the
+  // first 4 seeds at most once in 4^4 tries. It mends 7 before it breaks one at most once in 2^7 tries.
+  [[nodiscard]] bool CuresOtherSeeds(const RiskySetting& risk, std::vector<RiskySetting> harmless) const {
+    constexpr std::uint64_t kEnoughInARow = 4, kEnough = 7;
+    // The search gives up on a failure that is too rare, or whose runs are too long.
+    constexpr std::uint64_t kSeedsPerFailure = 24, kFewestSeeds = 12, kMostEvents = 5'000'000;
+    const Experiment with_risk = Cured(harmless);
+    harmless.push_back(risk);
+    std::vector<std::uint64_t> passed;
+    std::uint64_t mended = 0, unmended = 0, events = 0;
+    for (std::uint64_t tried = 0; mended < (mended == tried ? kEnoughInARow : kEnough); ++tried) {
+      if (tried >= kSeedsPerFailure * (mended + 1) || (tried >= kFewestSeeds && events > kMostEvents)) return false;
+      const std::uint64_t seed = request_.seed + 1 + tried;
+      const sim::Report run = RunControl(with_risk, seed);
+      events += run.events;
+      if (!StillFails({&risk, 1}, run)) {
+        passed.push_back(seed);
+      } else if (IsCuredBy(harmless, seed)) {
+        ++mended;
+      } else if (++unmended > mended + 1) {
+        return false;  // most failures have another cause
+      }
+    }
+    return std::ranges::none_of(passed, [&](std::uint64_t seed) {
+      return StillFails({&risk, 1}, RunControl(Cured(harmless), seed));
+    });
+  }
+
+  // Longer timeouts need more time to settle, which must not hide the cure of a violation.
+  [[nodiscard]] Experiment Cured(std::span<const RiskySetting> risks) const {
+    Experiment cured = experiment_;
+    for (const RiskySetting& risk : risks) risk.cure(cured);
+    cured.scenario.plan.settles_until_done |= report_.violation.has_value();
+    return cured;
+  }
+
+  [[nodiscard]] bool IsCuredBy(std::span<const RiskySetting> risks, std::uint64_t seed) const {
+    const sim::Report control = RunControl(Cured(risks), seed);
+    return !control.monitors.empty() && control.cut_short.empty() && !control.violation && !StillFails(risks, control);
+  }
+
+  // A partial cure may leave a violated invariant undecided.
+  [[nodiscard]] bool StillFails(std::span<const RiskySetting> risks, const sim::Report& run) const {
+    return std::ranges::any_of(run.monitors, [&](const sim::MonitorReport& monitor) {
+      const auto about = [&](const RiskySetting& risk) { return IsAbout(risk, monitor.name); };
+      const bool is_open = monitor.undecided && !IsBesideViolation(monitor.name);
+      return (monitor.outcome == sim::Outcome::kViolated || is_open) && std::ranges::any_of(risks, about);
+    });
+  }
+
   // A cure need not decide such an invariant. It may have an obstacle of its own, like clients that time out too soon.
   [[nodiscard]] bool IsBesideViolation(const std::string& name) const {
     const auto monitor = std::ranges::find(report_.monitors, name, &sim::MonitorReport::name);
@@ -89,32 +124,20 @@ class ControlRuns {
   const Experiment& experiment_;
   const RunRequest& request_;
   const sim::Report& report_;
-  std::optional<sim::Report> without_faults_;
 };
 
 }  // namespace
 
 void AddHints(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
-  ControlRuns controls(experiment, request, report);
+  const ControlRuns controls(experiment, request, report);
   const auto has_failed = [&](const sim::MonitorReport& monitor) { return controls.HasFailed(monitor); };
   if (!experiment.protocol->efforts.spare_runs || !report.cut_short.empty() ||
       std::ranges::none_of(report.monitors, has_failed))
     return;
   std::vector<RiskySetting> risks = RiskySettingsOf(experiment);
   std::erase_if(risks, [&](const RiskySetting& risk) { return !controls.Concerns(risk, report); });
-  const auto is_harmful = [&](const RiskySetting& risk) {
-    return risk.needs_faults || controls.FailsWithoutFaults(risk);
-  };
-  std::vector<RiskySetting> causes;
-  std::ranges::copy_if(risks, std::back_inserter(causes), [&](const RiskySetting& risk) {
-    return controls.IsCuredBy({&risk, 1}, request.seed) &&
-           (is_harmful(risk) || (report.violation && controls.CuresOtherSeeds(risk)));
-  });
-  // Each of several settings may be enough to cause the failure.
-  if (causes.empty() && risks.size() > 1) {
-    std::erase_if(risks, std::not_fn(is_harmful));
-    if (risks.size() > 1 && controls.IsCuredBy(risks, request.seed)) causes = risks;
-  }
+  std::vector<RiskySetting> causes = controls.SoleCauses(risks);
+  if (causes.empty()) causes = controls.JointCauses(risks);
   for (const RiskySetting& cause : causes) {
     for (sim::MonitorReport& monitor : report.monitors) {
       if (has_failed(monitor) && IsAbout(cause, monitor.name)) monitor.explanation += "; " + cause.text;

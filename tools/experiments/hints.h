@@ -1,8 +1,8 @@
 // Hints: names the settings that a failure depends on, after control runs have shown that it does.
 //
 // A setting is risky if it can keep a correct protocol from satisfying the failed invariant. It is named only if
-// the invariant holds once the setting is harmless. Unless it does harm only during faults, the run must also fail
-// without any fault, or the same change must cure other seeds that fail.
+// the invariant holds once the setting is harmless. Any change to a run can hide a failure by chance, so the same
+// change must also cure other seeds, and break none.
 #pragma once
 
 #include "sim/report.h"

@@ -86,7 +86,7 @@ class RiskFinder {
     if (const auto drift = NeedsOf(plan_).drift; drift && std::uint64_t{*drift} * 1000 < plan_.clock.max_drift_ppb) {
       risks_.push_back({invariants::NamesWithAny(invariants::kOfFreshReads),
                         "cluster.clock.drift is above the drift that the protocol assumes",
-                        OnPlan([](sim::Plan& plan) { plan.clock.max_drift_ppb = 0; }), true});
+                        OnPlan([](sim::Plan& plan) { plan.clock.max_drift_ppb = 0; })});
     }
     if (plan_.nodes > kManyNodes) {
       risks_.push_back(
@@ -104,7 +104,6 @@ class RiskFinder {
     for (RiskySetting& risk : std::span(risks_).subspan(first)) {
       risk.text = "after change_parameter, " + risk.text;
       risk.cure = OnPlan([changed](sim::Plan& plan) { RemoveRevision(changed, plan); });
-      risk.needs_faults = true;
     }
   }
 
@@ -118,14 +117,14 @@ class RiskFinder {
                         "cluster.config.max_batch may be too small to catch up on this load",
                         OnPlan([](sim::Plan& cured) {
                           SetParameter({"max_batch", ""}, cured);
-                        }),
-                        true});
+                        })});
     }
-    sim::Plan answering = plan;
-    if (!plan.disk.sync) answering.disk.sync_latency = {};  // no answer waits for the disk
-    const sim::Delay answer = sim::AnswerOf(answering);
+    const sim::Delay answer = AwaitedAnswer(plan);
     if (!needs.answer || *needs.answer >= answer.typical) return;
-    OfProgress(ShortTimeout(protocol_, plan, answer.longest), OnPlan([&protocol = protocol_, answer](sim::Plan& cured) {
+    const auto& where = experiment_.scenario.where.where;
+    const std::string compared_as = where.contains(kComparedAs) ? where.at(kComparedAs) : "";
+    OfProgress(ShortTimeout(protocol_, plan, answer.longest, compared_as),
+               OnPlan([&protocol = protocol_, answer](sim::Plan& cured) {
                  LengthenTimeouts(protocol, answer.longest, cured);
                }));
   }
@@ -191,8 +190,7 @@ class RiskFinder {
               OnTier(place, [=](Tier& cured) { cured.assemble->fetch_timeout = ample; }));
       risks_.push_back({{"skew-tolerance"},
                         "clocks differ by more than " + tier.name + ".assemble.max_clock_skew",
-                        OnTier(place, [](Tier& cured) { cured.assemble->max_clock_skew = std::chrono::years(1); }),
-                        true});
+                        OnTier(place, [](Tier& cured) { cured.assemble->max_clock_skew = std::chrono::years(1); })});
     }
   }
 

@@ -14,7 +14,6 @@ struct RiskySetting {
   std::vector<std::string_view> monitors;
   std::string text;                       // names the setting
   std::function<void(Experiment&)> cure;  // makes the setting harmless
-  bool needs_faults = false;              // it may do no harm in a run without faults
 };
 
 std::vector<RiskySetting> RiskySettingsOf(const Experiment& experiment);

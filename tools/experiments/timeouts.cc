@@ -3,7 +3,10 @@
 #include <algorithm>
 #include <optional>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "protocols/core/params.h"
 
 namespace tools {
@@ -36,7 +39,19 @@ std::optional<std::string> Enough(const Protocol& protocol, sim::Plan plan, core
   return std::nullopt;
 }
 
+// "raft:reads=index:election_timeout=1s..2s"
+std::string EntryWith(const std::string& entry, const std::string& key, const std::string& value) {
+  std::vector<std::string> parts = absl::StrSplit(entry, ':');
+  std::erase_if(parts, [&](const std::string& part) { return part.starts_with(key + "="); });
+  return absl::StrJoin(parts, ":") + ":" + key + "=" + value;
+}
+
 }  // namespace
+
+sim::Delay AwaitedAnswer(sim::Plan plan) {
+  if (!plan.disk.sync) plan.disk.sync_latency = {};
+  return sim::AnswerOf(plan);
+}
 
 void LengthenTimeouts(const Protocol& protocol, core::Duration answer, sim::Plan& plan) {
   for (std::size_t tried = 0; tried < protocol.parameters.size(); ++tried) {
@@ -47,7 +62,8 @@ void LengthenTimeouts(const Protocol& protocol, core::Duration answer, sim::Plan
   }
 }
 
-std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer) {
+std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer,
+                         const std::string& compared_as) {
   const core::Needs needs = protocol.needs ? protocol.needs(plan) : core::Needs{};
   if (!needs.answer || *needs.answer >= answer) return "";
   const std::string name = "cluster.config." + std::string(needs.timeout);
@@ -55,8 +71,10 @@ std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::
                     core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(answer)) +
                     ", but the timeout allows " +
                     core::FormatDuration(std::chrono::floor<std::chrono::milliseconds>(*needs.answer));
-  if (const auto enough = Enough(protocol, plan, answer)) why += "; try --set " + name + "=" + *enough;
-  return why;
+  const std::optional<std::string> enough = Enough(protocol, plan, answer);
+  if (!enough) return why;
+  if (compared_as.empty()) return why + "; try --set " + name + "=" + *enough;
+  return why + "; try " + EntryWith(compared_as, std::string(needs.timeout), *enough) + " in --protocols";
 }
 
 }  // namespace tools

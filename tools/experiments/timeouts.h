@@ -6,12 +6,21 @@
 
 #include "sim/plan.h"
 #include "sim/report.h"
+#include "sim/time_bounds.h"
 #include "tools/binding/catalog.h"
 
 namespace tools {
 
-// The diagnosis, if an answer takes this long. Empty: the timeout allows that.
-std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer);
+// The key of a scenario's locations under which `compare` notes the protocol's entry in --protocols.
+inline constexpr const char* kComparedAs = "--protocols";
+
+// The time that a node waits for another one's answer. Without syncs, no answer waits for the disk.
+sim::Delay AwaitedAnswer(sim::Plan plan);
+
+// The diagnosis, if an answer takes this long. Empty: the timeout allows that. With `compared_as`, the advice is a new
+// entry for --protocols, since --set may not reach this protocol.
+std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer,
+                         const std::string& compared_as = "");
 
 // Only for released programs. Adds the diagnosis to a violation of `majority-serves`, `progress` or `livelock-freedom`.
 void NameShortTimeout(const Protocol& protocol, const sim::Plan& plan, sim::Report& report);
