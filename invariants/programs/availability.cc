@@ -6,6 +6,8 @@ namespace invariants::availability {
 namespace {
 
 struct Availability {
+  static constexpr Traits kTraits = kOfPace;
+
   static Ruling On(core::NodeId /*nobody*/, const facts::SuccessesCounted& f) {
     constexpr std::uint64_t kBillion = 1'000'000'000;
     if (f.ended == 0) return Ruling::Undecided("no operation has ended");

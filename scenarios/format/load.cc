@@ -477,6 +477,7 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
   to.holds.clear();
   to.violates.clear();
   to.known_gaps.clear();
+  to.availability.reset();
   to.pooled = true;
 }
 

@@ -220,8 +220,10 @@ void CheckFieldsOfMaelstrom(const Scenario& scenario, FieldReader& reader) {
     reader.Problem("workload.topology", "want one of " + absl::StrJoin(kTopologies, ", "));
   if (expect.max_messages_per_operation() != 0 && workload.empty())
     reader.Problem("expect.max_messages_per_operation", "needs workload.maelstrom");
-  if (!expect.availability().empty() && workload.empty() && !scenario.workload().has_client())
+  if (!expect.availability().empty() && HasPrograms(scenario) && workload.empty() && !scenario.workload().has_client())
     reader.Problem("expect.availability", "needs workload.client or workload.maelstrom");
+  if (!expect.availability().empty() && !HasPrograms(scenario) && (scenario.has_traces() || scenario.swarm().tiers()))
+    reader.Problem("expect.availability", "needs clients; for collectors, expect.max_dropped limits the lost spans");
   if (workload == "broadcast" || workload == "g-set" || workload == "set") return;
   constexpr const char* kWantSet = "needs the Maelstrom workload broadcast or g-set";
   if (!expect.max_median_spread().empty()) reader.Problem("expect.max_median_spread", kWantSet);

@@ -17,15 +17,21 @@ MAY_NAME_INVARIANTS = {
     "sim/node_crash.cc": "the engine itself reports a violation of no-crash",
     "sim/node_crash.h": "it defines kNoCrash",
     "sim/run.cc": "no-crash can hold without any fact",
+    "tools/binding/availability.cc": "it judges availability from the engine's counts, after the run",
+    "tools/binding/availability.h": "it defines kAvailability",
+    "tools/binding/bound.cc": "a run until a violation of availability must reach its end",
     "tools/commands/fuzz_command.cc": "JUnit has the totals of spans in the test of completeness",
     "tools/commands/list_command.cc": "a consistency of queues has the same name as the invariant exactly-once",
     "tools/commands/run_command.cc": "it measures a whole outage, and adds the totals of spans to JUnit",
+    "tools/comparing/fair_timers.cc": "a scenario's limits on service rest on its timers",
     "tools/comparing/pipeline_model.cc": "it translates the invariants of real collectors into those of the model",
     "tools/experiments/released_edits.cc": "the released function Excuse applies only to progress",
     "tools/experiments/risky_settings.cc": "a setting names the invariants that it can break",
     "tools/experiments/validation.cc": "a scenario that names span-delivery must set max_dropped",
+    "tools/explaining/protocol_story.cc": "no single request proves a violation of availability",
     "tools/fuzzing/stored_signature.cc": "stored crashes and assertions have signatures of their own",
     "tools/programs/collectors/pipeline.cc": "a known gap in span-integrity must not end the run",
+    "tools/shrinking/shrinker.cc": "a limit on availability is meant for the scenario's own load",
     "tools/views/report_text.cc": "lost spans are shown beside completeness, even if that holds",
     "tools/views/span_report.h": "it defines kOfCompleteness",
 }
@@ -80,7 +86,7 @@ HOMONYMS = {"assertions", "availability", "echo", "restart", "unique-ids"}
 
 def naming(invariants: set[str]) -> re.Pattern[str]:
     return re.compile(f'"(?:{"|".join(invariants - HOMONYMS)})"|monitor\\S* [=!]= "(?:{"|".join(HOMONYMS)})"'
-                      r"|\b(?:kOfCompleteness|kNoCrash)\b")
+                      r"|\b(?:kAvailability|kOfCompleteness|kNoCrash)\b")
 
 
 def read_code(tree: pathlib.Path) -> dict[str, str]:

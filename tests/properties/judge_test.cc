@@ -232,19 +232,22 @@ TEST(TypedScenarios, SetEveryField) {
   std::set<std::string> of_programs;
   AddFields(*faultline::scenarios::Program::descriptor(), of_programs);
   for (const std::string& field : of_programs) unset.erase(field);
-  for (const std::string set :
-       {"cluster.programs[0].command=sh", "workload.client.command=sh",    "workload.served_by=sh",
-        "workload.consistency=none",      "workload.maelstrom=echo",       "run.max_calls=1",
-        "workload.value_size=1",          "cluster.threads.preempt=1%",    "cluster.threads.stall=1%",
-        "cluster.threads.stall_time=1ms", "workload.test.command=sh",      "run.first_start=true",
-        "cluster.kernel.file_system=xfs", "cluster.kernel.listing=sorted", "cluster.kernel.tcp_splits=1%",
-        "cluster.kernel.disk_size_mib=1", "cluster.kernel.mapped_files=1", "cluster.kernel.addresses=private",
-        "workload.topology=line",         "expect.availability=100%",      "expect.max_messages_per_operation=1",
-        "expect.max_median_spread=1s",    "expect.max_spread=1s"}) {
+  for (const std::string set : {"cluster.programs[0].command=sh", "workload.client.command=sh",
+                                "workload.served_by=sh",          "workload.consistency=none",
+                                "workload.maelstrom=echo",        "run.max_calls=1",
+                                "workload.value_size=1",          "cluster.threads.preempt=1%",
+                                "cluster.threads.stall=1%",       "cluster.threads.stall_time=1ms",
+                                "workload.test.command=sh",       "run.first_start=true",
+                                "cluster.kernel.file_system=xfs", "cluster.kernel.listing=sorted",
+                                "cluster.kernel.tcp_splits=1%",   "cluster.kernel.disk_size_mib=1",
+                                "cluster.kernel.mapped_files=1",  "cluster.kernel.addresses=private",
+                                "workload.topology=line",         "expect.max_messages_per_operation=1",
+                                "expect.max_median_spread=1s",    "expect.max_spread=1s"}) {
     EXPECT_FALSE(scenarios::LoadScenario("consistency", {&set, 1}).ok()) << set;
     ASSERT_TRUE(scenarios::Set(set, base, where).ok());
   }
-  ASSERT_TRUE(scenarios::Set("workload.model=queue", base, where).ok());  // see tests/tools/workloads_test.cc
+  ASSERT_TRUE(scenarios::Set("workload.model=queue", base, where).ok());     // see tests/tools/workloads_test.cc
+  ASSERT_TRUE(scenarios::Set("expect.availability=90%", base, where).ok());  // see tests/tools/availability_test.cc
   RemoveSetFields(base, unset);
   for (std::uint64_t seed = 0; seed < 20'000 && !unset.empty(); ++seed)
     RemoveSetFields(TypeScenario({"raft"}, 80, seed).Prepare()->scenario.proto, unset);

@@ -186,6 +186,20 @@ TEST_P(EachModel, ANodeThatRefusesEveryChangeDoesNotHold) {
   EXPECT_NE(tools::Run(With("refuses"), {.seed = 1}).value().outcome, sim::Outcome::kHolds);
 }
 
+TEST_P(EachModel, ARefusalCountsAgainstAvailabilityAndADenialDoesNot) {
+  const auto availability = [](const std::string& flaw) {
+    const Experiment experiment =
+        Prepared(GetParam(), {"cluster.config.flaw=" + flaw, "expect.availability=100%"}).value();
+    const sim::Report report = tools::Run(experiment, {.seed = 1, .keep_going = true}).value();
+    for (const sim::MonitorReport& monitor : report.monitors) {
+      if (monitor.name == "availability") return monitor.outcome;
+    }
+    return sim::Outcome::kInconclusive;
+  };
+  EXPECT_EQ(availability("none"), sim::Outcome::kHolds);
+  EXPECT_EQ(availability("refuses"), sim::Outcome::kViolated);
+}
+
 INSTANTIATE_TEST_SUITE_P(WorkloadsOfStructs, EachModel,
                          testing::Values("bank", "cas-register", "counter", "lock", "mutex", "queue", "set", "stream",
                                          "txn-list-append", "txn-rw-register"));

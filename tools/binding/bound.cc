@@ -12,9 +12,11 @@
 #include "sim/calm.h"
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
+#include "tools/binding/availability.h"
 #include "tools/binding/backstops.h"
 #include "tools/binding/observer.h"
 #include "tools/histories/workload_recorder.h"
+#include "tools/tallies/detection_tally.h"
 #include "tools/tallies/transaction_tally.h"
 #include "tools/witness/witness.h"
 
@@ -189,7 +191,12 @@ core::Duration MakeTimeForFinalReads(sim::Plan& plan) {
   return time;
 }
 
-// Runs the protocol, and also counts its transactions and records its workload's history, if it has those.
+bool DeclaresDeaths(const WorldOfClients& world) {
+  return std::ranges::count(world.facts, invariants::TagOf<facts::MemberDeclaredDead>()) > 0 ||
+         std::ranges::count(world.facts, invariants::TagOf<facts::ViewInstalled>()) > 0;
+}
+
+// Runs the protocol, and also counts its transactions and deaths and records its workload's history, if it has those.
 sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {
   TransactionTally tally;
   TallyObserver counting({&tally});
@@ -200,11 +207,27 @@ sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun
   WorkloadObserver recording({&recorder});
   const bool records = job.history != nullptr && !workload.empty();
   if (records) run.observers.push_back(&recording);
+  DetectionTally detection(*run.plan);
+  Observer<DetectionTally, DetectionTally::Facts> detecting({&detection});
+  const bool detects = job.extras.has_measures && DeclaresDeaths(world);
+  if (detects) run.observers.push_back(&detecting);
   if (job.span_observer != nullptr) run.observers.push_back(job.span_observer);
   sim::Report report = world.play(run);
   run.observers.clear();
   if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});
   if (records) *job.history = {recorder.Take(), {}};
+  if (detects) report.measures = std::make_shared<sim::Measures>(detection.Counts(report.windows));
+  return report;
+}
+
+absl::StatusOr<sim::Report> PlayJudged(const Job& job, const WorldOfClients& world, ClientsRun& run) {
+  if (!run.plan->availability) return PlayObserved(job, world, run);
+  AvailabilityJudge judge;
+  Observer<AvailabilityJudge, AvailabilityJudge::Facts> judging({&judge});
+  run.observers.push_back(&judging);
+  run.options.keep_going |= run.plan->until == kAvailability;
+  sim::Report report = PlayObserved(job, world, run);
+  if (absl::Status status = judge.Finish(*run.plan, report); !status.ok()) return status;
   return report;
 }
 
@@ -242,10 +265,11 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   std::optional<HistoryRecorder> recorder;
   if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);
-  sim::Report report = PlayObserved(job, world, run);
-  DropIdleBackstops(*plan, report);
+  absl::StatusOr<sim::Report> report = PlayJudged(job, world, run);
+  if (!report.ok()) return report;
+  DropIdleBackstops(*plan, *report);
   if (recorder) *job.history = recorder->Take();
-  if (driver) driver->Finish(report, job.history);
+  if (driver) driver->Finish(*report, job.history);
   return report;
 }
 

@@ -26,7 +26,10 @@
 #include "tools/commands/command.h"
 #include "tools/commands/compare_programs.h"
 #include "tools/comparing/comparison.h"
+#include "tools/comparing/fair_timers.h"
+#include "tools/comparing/settled_history.h"
 #include "tools/experiments/in_order.h"
+#include "tools/experiments/timeouts.h"
 #include "tools/histories/history_file.h"
 #include "tools/pictures/page.h"
 #include "tools/support/exit_code.h"
@@ -42,7 +45,8 @@ namespace {
 struct Contestant {
   std::string name;  // in the syntax of --protocols
   Experiment experiment;
-  std::vector<std::string> overrides;  // "reads=leader": override the swarm's draws
+  std::vector<std::string> overrides;     // "reads=leader": override the swarm's draws
+  std::vector<core::Parameter> timers{};  // see fair_timers.h
 };
 
 absl::Status RefusedProtocols(const std::string& why) { return absl::InvalidArgumentError("--protocols: " + why); }
@@ -143,6 +147,22 @@ absl::StatusOr<scenarios::LoadedScenario> PlayedBy(const std::string& protocol,
   return scenarios::Resolve(std::move(proto), scenario.where, scenario.origin);
 }
 
+absl::StatusOr<Contestant> WithFairTimers(const sim::Plan& own, const std::string& name, const Experiment& typed) {
+  const std::vector<core::Parameter> timers = FairTimers(own, *typed.protocol, typed.scenario.plan);
+  absl::StatusOr<Experiment> fair = typed;
+  if (!timers.empty()) {
+    std::vector<std::string> settings;
+    settings.reserve(timers.size());
+    for (const core::Parameter& timer : timers) settings.push_back(timer.key + "=" + timer.value);
+    absl::StatusOr<scenarios::LoadedScenario> set = WithSettings(typed.scenario, settings);
+    fair = set.ok() ? Prepare(*std::move(set), "") : set.status();
+  }
+  if (!fair.ok()) return fair.status();
+  if (const auto excuse = ExcuseForTimers(own, *typed.protocol, typed.scenario.plan, name))
+    fair->scenario.plan.caveats.push_back(*excuse);
+  return Contestant{name, *std::move(fair), {}, timers};
+}
+
 absl::StatusOr<Contestant> Admit(const scenarios::LoadedScenario& own, const std::string& name) {
   const absl::StatusOr<Named> named = ParseNamed(name);
   if (!named.ok()) return named.status();
@@ -158,7 +178,8 @@ absl::StatusOr<Contestant> Admit(const scenarios::LoadedScenario& own, const std
   const bool swarm = own.proto.has_swarm();
   absl::StatusOr<Experiment> experiment = Prepare(*std::move(swarm ? scenario : set), "");
   if (!experiment.ok()) return experiment.status();
-  return Contestant{name, *std::move(experiment), swarm ? named->settings : std::vector<std::string>{}};
+  if (swarm) return Contestant{name, *std::move(experiment), named->settings};
+  return WithFairTimers(own.plan, name, *experiment);
 }
 
 absl::StatusOr<std::vector<Contestant>> AdmitAll(const CompareOptions& options, const scenarios::LoadedScenario& own) {
@@ -243,6 +264,7 @@ class CompareSession {
     for (const Contestant& contestant : contestants_) {
       comparison_.standings.emplace_back();
       comparison_.standings.back().protocol = contestant.name;
+      comparison_.standings.back().timers = contestant.timers;
       comparison_.standings.back().workload = consistency::FindModel(contestant.experiment.protocol->workload);
     }
   }
@@ -306,6 +328,7 @@ absl::StatusOr<Play> CompareSession::PlayOne(const Contestant& contestant, std::
   absl::StatusOr<Experiment> experiment = ExperimentOf(contestant, seed);
   if (!experiment.ok()) return experiment.status();
   if (tape) experiment->scenario.plan.windows = tape;
+  experiment->scenario.where.where[kComparedAs] = contestant.name;
   const bool has_history = HasHistory(*experiment);
   const bool of_registers = has_history && experiment->protocol->workload.empty();
   RecordedHistory recorded;
@@ -313,9 +336,16 @@ absl::StatusOr<Play> CompareSession::PlayOne(const Contestant& contestant, std::
                                                                 .stop = &StopRequested(),
                                                                 .keep_going = true,
                                                                 .measure = true,
-                                                                .history = has_history ? &recorded : nullptr});
+                                                                .history = has_history ? &recorded : nullptr,
+                                                                .extras = {.has_measures = true}});
   if (!report.ok()) return report.status();
   if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
+  if (of_registers) {
+    absl::StatusOr<RecordedHistory> settled =
+        SettledHistory(*experiment, *report, std::move(recorded), &StopRequested());
+    if (!settled.ok()) return settled.status();
+    recorded = *std::move(settled);
+  }
   Play play;
   play.measures = Measure(experiment->scenario.plan, *report, of_registers ? &recorded : nullptr);
   play.report = *std::move(report);
@@ -345,8 +375,9 @@ absl::Status CompareSession::Repeat(const Contestant& contestant, const std::vec
   absl::StatusOr<Experiment> experiment = ExperimentOf(contestant, play.report.seed);
   if (!experiment.ok()) return experiment.status();
   experiment->scenario.plan.windows = tape;
-  const absl::StatusOr<sim::Report> report =
-      tools::Run(*experiment, {.seed = play.report.seed, .stop = &StopRequested(), .keep_going = true});
+  const absl::StatusOr<sim::Report> report = tools::Run(
+      *experiment,
+      {.seed = play.report.seed, .stop = &StopRequested(), .keep_going = true, .extras = {.seeks_causes = false}});
   if (!report.ok()) return report.status();
   if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
   play.repeated = report->digest;

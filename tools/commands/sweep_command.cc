@@ -99,7 +99,7 @@ class SweepPoints {
 std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   std::map<sim::Note, std::vector<std::string>> columns_of;
   std::vector<std::string> notes;
-  for (const auto& [name, summary, counts, requests] : columns) {
+  for (const auto& [name, summary, counts, requests, incidents] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
     if (summary.unfinished == 0) continue;
     notes.push_back(absl::StrCat("column ", name, ": ", summary.unfinished, " of ", Count(summary.runs, "run"),
@@ -142,9 +142,11 @@ int SweepCommand(const SweepOptions& options) {
       column.summary.Add(report);
       if (report.tiers) AddTierCounts(*report.tiers, column.counts);
       if (report.requests) column.Add(*report.requests);
+      column.incidents.Add(report);
       show();
     };
-    const CampaignOutcome outcome = RunSeeds(point.experiment, {seeds, options.jobs, true}, hear, show);
+    const CampaignOutcome outcome =
+        RunSeeds(point.experiment, {seeds, options.jobs, true, {.has_measures = true}}, hear, show);
     progress.Clear();
     if (!outcome.status.ok()) return PrintErrors(outcome.status);
     if (outcome.stopped) break;

@@ -188,11 +188,12 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
   scenarios::Scenario open = base.proto;
   if (base.plan.protocol == scenarios::kPlainBackend) {
     open.mutable_cluster()->set_nodes(base.plan.nodes);
-    if (!open.has_workload()) open.mutable_traces();
+    if (!open.has_workload() && open.expect().availability().empty()) open.mutable_traces();
   }
   const Protocol& protocol = *experiment.protocol;
   // A protocol without collectors, or with a workload of its own, gets clients unless the scenario has traces.
   if ((!protocol.collect || !protocol.workload.empty()) && !open.has_traces()) open.mutable_workload();
+  if (!open.expect().availability().empty()) open.mutable_workload();  // the limit needs clients
   scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
   if (is_compared) {
     for_swarm = {

@@ -11,6 +11,7 @@
 #include "absl/strings/str_cat.h"
 #include "invariants/invariant.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "tools/binding/availability.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/delivery_marks.h"
 #include "tools/explaining/line_reader.h"
@@ -295,6 +296,17 @@ class ProtocolReader : LineReader {
   std::uint64_t lost_records_ = 0, records_ = 0;
 };
 
+// No single request proves that too many have failed. A sample from the whole run shows where most of them are.
+void MarkFailedRequests(Story& story) {
+  constexpr std::size_t kShown = 4;
+  std::vector<Line*> failed;
+  for (Line& line : story.lines) {
+    if (line.kind == Kind::kResult && line.failed) failed.push_back(&line);
+  }
+  for (std::size_t part = 0; part < kShown && !failed.empty(); ++part)
+    failed[(2 * part + 1) * failed.size() / (2 * kShown)]->proves = true;
+}
+
 }  // namespace
 
 Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, const Ending& ending,
@@ -319,6 +331,7 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
   if (ending.tells_effects && ending.is_violation && ending.event == report.violation->event)
     AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
   Conclude(story, ending.event, report, history, seen);
+  if (ending.is_violation && report.violation->monitor == kAvailability) MarkFailedRequests(story);
   RankFacts(story, blamed, ending);
   return story;
 }

@@ -6,9 +6,11 @@
 #include "scenarios/format/seed_file.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/programs/report.h"
+#include "tools/binding/availability.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/verdict.h"
+#include "tools/shrinking/protocols/fewer_faults.h"
 #include "tools/shrinking/protocols/plainest.h"
 #include "tools/shrinking/protocols/search.h"
 #include "tools/shrinking/protocols/trials.h"
@@ -62,9 +64,13 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   outcome.runs = 1;
   outcome.events = report->events;
   for (const RequestsAs requests : {RequestsAs::kParts, RequestsAs::kLoad}) {
+    if (requests == RequestsAs::kParts && outcome.monitor == kAvailability) continue;  // see fewer_faults.h
     outcome.last = {PartsOf(*experiment, *report, file.version(), requests), report->violation->event,
                     report->violation->time};
     ExpectOnly(outcome.monitor, outcome.last.file);
+    // The other invariants decide how long the run settles, and so how many requests it counts.
+    if (outcome.monitor == kAvailability)
+      *outcome.last.file.mutable_scenario()->mutable_expect()->mutable_holds() = file.scenario().expect().holds();
     outcome.first = outcome.last;
     if (Violates(RunFile(outcome.last.file, UINT64_MAX), outcome.monitor)) return outcome;
   }
@@ -90,6 +96,7 @@ constexpr std::size_t kMostAblated = 12;             // parts
 // Whether a plain run fails the same check. The cause's own load may have shrunk too far to show that.
 bool HappensWithoutFaults(const Shrunk& cause, ShrinkOutcome& wanted, trials::Runner& trials) {
   constexpr std::size_t kSeeds = 3;
+  if (wanted.monitor == kAvailability) return false;  // its load has not shrunk
   const absl::StatusOr<sim::Report> report = RunFile(cause.file, UINT64_MAX);
   if (!Violates(report, wanted.monitor)) return false;
   wanted.signature = SignatureOf(*report->violation);
@@ -146,7 +153,11 @@ absl::StatusOr<ShrinkOutcome> Shrink(const SeedFile& file, const ShrinkOptions& 
   }
   absl::StatusOr<ShrinkOutcome> outcome = Begin(file);
   if (!outcome.ok()) return outcome;
-  trials::SearchForSmaller(options, LeastConfiguration(protocol), *outcome, progress);
+  if (outcome->monitor == kAvailability) {
+    trials::SearchForFewerFaults(options, *outcome, progress);
+  } else {
+    trials::SearchForSmaller(options, LeastConfiguration(protocol), *outcome, progress);
+  }
   return outcome;
 }
 

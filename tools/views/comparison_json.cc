@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "tools/views/comparison_report.h"
+#include "tools/views/incident_report.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/transaction_report.h"
@@ -195,6 +196,11 @@ void Write(const Comparison& comparison, const ProtocolResult& standing, Writer&
   }
   out.Whole("violated", standing.summary.violated);
   out.Whole("inconclusive", standing.summary.inconclusive);
+  WriteIncidents(standing.incidents, out);
+  out.Key("timers");
+  out.BeginObject();
+  for (const auto& [key, value] : standing.timers) out.Text(key, value);
+  out.EndObject();
   out.EndObject();
 }
 

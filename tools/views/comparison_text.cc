@@ -15,6 +15,7 @@
 #include "scenarios/format/text.h"
 #include "tools/views/columns.h"
 #include "tools/views/comparison_report.h"
+#include "tools/views/incident_report.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
 
@@ -358,6 +359,17 @@ void AddHealing(Rows& rows) {
   add(&Healing::everywhere, &Healing::not_everywhere);
 }
 
+void AddIncidents(const Comparison& comparison, Rows& rows) {
+  std::vector<IncidentTotals> columns(comparison.standings.size());
+  std::ranges::transform(comparison.standings, columns.begin(), &ProtocolResult::incidents);
+  const std::vector<std::vector<std::string>> table = IncidentRows(columns);
+  if (!table.empty()) rows.Heading("in all runs together");
+  for (const std::vector<std::string>& cells : table) {
+    std::size_t column = 0;
+    rows.Add("  " + cells.front(), [&](const ProtocolResult&) { return Field{"", cells[++column], Tone::kPlain}; });
+  }
+}
+
 // ---- availability, partition tolerance, convergence -------------------------------------------------
 
 std::string Available(const ProtocolResult& standing, Place place) {
@@ -440,11 +452,19 @@ std::string PartitionsText(const Availability& first) {
   return text + "\n";
 }
 
+std::string TimersText(const ProtocolResult& standing) {
+  if (standing.timers.empty()) return "";
+  std::string text = standing.protocol + "  runs as " + standing.protocol;
+  for (const auto& [key, value] : standing.timers) absl::StrAppend(&text, ":", key, "=", value);
+  return LabelledNote("timers", "timers", scenarios::Printable(text) + ", to suit the scenario");
+}
+
 std::string NotesText(const Comparison& comparison, const Style& style) {
   std::string text;
   if (HasHistories(comparison)) text += PartitionsText(comparison.standings.front().measures.availability);
   for (const ProtocolResult& standing : comparison.standings) {
     const std::string name = scenarios::Printable(standing.protocol);
+    text += TimersText(standing);
     for (const auto& [monitor, total] : standing.summary.monitors) {
       if (!total.first_violated) continue;
       text += LabelledNote("violated", style.Bad("violated"),
@@ -465,6 +485,17 @@ std::string SeedsText(const Comparison& comparison) {
                                     : "seeds " + std::to_string(seeds.first) + ".." + std::to_string(seeds.last);
   if (more != UINT64_MAX && comparison.finished <= more) text += ", " + Grouped(comparison.finished) + " of them run";
   return text;
+}
+
+// "is not sequential, causal, and does not converge"
+std::string RefutationText(const Exhibit& exhibit) {
+  std::vector<std::string> names;
+  for (const consistency::Consistency refuted : exhibit.refuted) {
+    if (refuted != consistency::Consistency::kConvergence) names.emplace_back(consistency::Describe(refuted).name);
+  }
+  if (names.empty()) return "does not converge";
+  return (exhibit.standing->workload != nullptr ? "violates " : "is not ") + absl::StrJoin(names, ", ") +
+         (names.size() < exhibit.refuted.size() ? ", and does not converge" : "");
 }
 
 }  // namespace
@@ -500,6 +531,7 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
     AddAvailability(rows);
     AddFates(rows);
   }
+  AddIncidents(comparison, rows);
   const std::string notes = NotesText(comparison, style);
   return scenarios::Printable(comparison.scenario) + "  " + SeedsText(comparison) + "  the same faults for " +
          Count(comparison.standings.size(), "protocol") + "\n\n" +
@@ -508,12 +540,7 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
 }
 
 std::string ExhibitText(const Exhibit& exhibit, const Style& style) {
-  std::vector<std::string> names;
-  for (const consistency::Consistency refuted : exhibit.refuted)
-    names.emplace_back(consistency::Describe(refuted).name);
-  return "\n" +
-         style.Bad(scenarios::Printable(exhibit.standing->protocol) +
-                   (exhibit.standing->workload != nullptr ? " violates " : " is not ") + absl::StrJoin(names, ", ")) +
+  return "\n" + style.Bad(scenarios::Printable(exhibit.standing->protocol) + " " + RefutationText(exhibit)) +
          ": seed " + std::to_string(exhibit.example->seed) + ", " + Count(exhibit.example->size(), "line") + "\n" +
          CounterexampleText(*exhibit.example->history, exhibit.example->counterexample) + "  keep          " +
          exhibit.keep + "\n  judge         " + exhibit.judge + "\n";

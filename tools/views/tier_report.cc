@@ -7,6 +7,7 @@
 #include "absl/strings/str_replace.h"
 #include "tools/tallies/tier_tally.h"
 #include "tools/views/columns.h"
+#include "tools/views/incident_report.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -182,6 +183,9 @@ std::string SweepTable(const std::vector<SweepColumn>& columns) {
   }
   for (auto& other : others)
     add(other.first, [&](const SweepColumn& column) { return Grouped(other.second[&column]); });
+  std::vector<IncidentTotals> incidents(columns.size());
+  std::ranges::transform(columns, incidents.begin(), &SweepColumn::incidents);
+  for (std::vector<std::string>& row : IncidentRows(incidents)) table.push_back(std::move(row));
   return AlignedColumns(table, "l" + std::string(columns.size(), 'r'));
 }
 
@@ -206,6 +210,7 @@ std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn
     for (const auto& [name, total] : SweptTotals(column)) {
       if (!HasTiers(column)) out.Whole(name, total);
     }
+    WriteIncidents(column.incidents, out);
     out.EndObject();
   }
   out.EndArray();

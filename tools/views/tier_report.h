@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "sim/report.h"
+#include "tools/comparing/incident_totals.h"
 #include "tools/experiments/summary.h"
 #include "tools/views/json_fields.h"
 
@@ -24,6 +25,7 @@ struct SweepColumn {
   Summary summary;
   sim::TierCounts counts;  // without tiers, it has no destinations
   sim::RequestCounts requests{};
+  IncidentTotals incidents{};
 
   void Add(const sim::RequestCounts& more);
 };

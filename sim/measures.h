@@ -1,0 +1,18 @@
+// Measures: the figures of a run that need an observer of their own. RunExtras::has_measures asks for them.
+#pragma once
+
+#include <cstdint>
+#include <vector>
+
+#include "protocols/core/types.h"
+
+namespace sim {
+
+// Only a protocol that detects failures has them; tools/tallies/detection_tally.h defines the terms.
+struct Measures {
+  std::uint64_t false_deaths = 0;
+  std::uint64_t undetected = 0;                   // failures
+  std::vector<core::Duration> times_to_detect{};  // of the other failures
+};
+
+}  // namespace sim

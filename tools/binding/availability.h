@@ -1,0 +1,34 @@
+// Judges `expect.availability` for a protocol. Only some protocols announce their requests as facts, but the engine
+// counts the requests of all. So the invariant gets those counts after the run, which costs other runs nothing.
+#pragma once
+
+#include <string_view>
+#include <variant>
+
+#include "absl/status/status.h"
+#include "protocols/core/facts.h"
+#include "protocols/core/types.h"
+#include "sim/plan.h"
+#include "sim/report.h"
+
+namespace tools {
+
+inline constexpr std::string_view kAvailability = "availability";
+
+// False also for nodes without a `Request`, although their clients count timeouts.
+bool TakesRequests(const sim::Report& report);
+
+// An observer of a run whose plan has the limit.
+class AvailabilityJudge {
+ public:
+  using Facts = std::variant<facts::Closing>;
+  void On(core::NodeId /*nobody*/, const facts::Closing& /*fact*/, core::TrueTime /*now*/) { is_closing_ = true; }
+
+  // Adds the invariant's result to the report. Fails if the nodes take no requests.
+  absl::Status Finish(const sim::Plan& plan, sim::Report& report) const;
+
+ private:
+  bool is_closing_ = false;  // the share of a run that ends earlier says nothing
+};
+
+}  // namespace tools

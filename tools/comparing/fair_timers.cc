@@ -1,0 +1,77 @@
+#include "tools/comparing/fair_timers.h"
+
+#include <algorithm>
+#include <string_view>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/core/needs.h"
+#include "protocols/core/types.h"
+#include "sim/time_bounds.h"
+#include "tools/binding/availability.h"
+#include "tools/experiments/timeouts.h"
+
+namespace tools {
+namespace {
+
+bool IsTimerSetting(const core::Parameter& parameter) { return core::ParseBetween(parameter.value).ok(); }
+
+bool HasChosen(const sim::Plan& plan, std::string_view key) {
+  return std::ranges::count(plan.config, key, &core::Parameter::key) > 0;
+}
+
+// The invariants for which the scenario itself says how well clients must be served.
+std::vector<std::string_view> LimitsOnService(const sim::Plan& scenario) {
+  std::vector<std::string_view> limits;
+  if (scenario.availability) limits.push_back(kAvailability);
+  if (scenario.serve_within != core::Duration{}) limits.emplace_back("majority-serves");
+  return limits;
+}
+
+// Timers depend on one another, so the protocol takes all of those that it knows, or none.
+sim::Plan WithTimersOf(const sim::Plan& scenario, const Protocol& protocol, const sim::Plan& plan) {
+  sim::Plan heir = plan;
+  for (const core::Parameter& given : scenario.config) {
+    const bool is_known = std::ranges::count(protocol.parameters, given.key, &Parameter::name) > 0;
+    if (is_known && IsTimerSetting(given) && !HasChosen(plan, given.key)) heir.config.push_back(given);
+  }
+  return protocol.check(heir).ok() && protocol.needs(heir).obstacle.empty() ? heir : plan;
+}
+
+}  // namespace
+
+std::vector<core::Parameter> FairTimers(const sim::Plan& scenario, const Protocol& protocol, const sim::Plan& plan) {
+  const bool is_meant_to_fail = protocol.name == scenario.protocol && !plan.violates.empty();
+  if (!protocol.needs || !protocol.check || is_meant_to_fail) return {};
+  const auto allowed = [&](const sim::Plan& one) { return protocol.needs(one).answer.value_or(core::Duration::max()); };
+  const sim::Delay answer = AwaitedAnswer(plan);
+  const sim::Plan heir = WithTimersOf(scenario, protocol, plan);
+  const bool inherits = !LimitsOnService(plan).empty() || allowed(plan) < std::min(answer.longest, allowed(heir));
+  sim::Plan fair = inherits ? heir : plan;
+  sim::Plan longer = fair;
+  // core::Needs is cautious. Defaults that miss it narrowly still work, and recover from faults far sooner.
+  constexpr int kTolerance = 2;
+  if (allowed(fair) < answer.typical / kTolerance) LengthenTimeouts(protocol, answer.longest, longer);
+  for (const core::Parameter& timer : longer.config) {
+    if (HasChosen(fair, timer.key)) continue;
+    fair.config.push_back(timer);
+    if (!protocol.check(fair).ok()) fair.config.pop_back();
+  }
+  std::erase_if(fair.config, [&](const core::Parameter& timer) { return HasChosen(plan, timer.key); });
+  return fair.config;
+}
+
+std::optional<sim::Caveat> ExcuseForTimers(const sim::Plan& scenario, const Protocol& protocol, const sim::Plan& plan,
+                                           const std::string& name) {
+  if (!protocol.needs || !protocol.check || LimitsOnService(plan).empty()) return std::nullopt;
+  const bool is_tuned =
+      std::ranges::any_of(scenario.config, IsTimerSetting) || !FairTimers(scenario, protocol, plan).empty();
+  const std::string_view timeout = protocol.needs(plan).timeout;
+  if (!is_tuned || timeout.empty() ||
+      std::ranges::any_of(WithTimersOf(scenario, protocol, plan).config, IsTimerSetting))
+    return std::nullopt;
+  return sim::Caveat{sim::Caveat::Kind::kExcuse, LimitsOnService(plan),
+                     absl::StrCat("its timers were not chosen for this limit: put ", name, ":", std::string(timeout),
+                                  "=TIME in --protocols")};
+}
+
+}  // namespace tools
