@@ -95,7 +95,8 @@ std::set<std::string> BuiltInIdentities() {
       Scenario scenario = written;
       ChooseVariant(i < 0 ? "" : written.variants(i).name(), scenario, where).IgnoreError();
       for (const ProgramBlock& block : BlocksOf(scenario)) {
-        for (const char* first : {"", "released/"}) {  // stored seed files contain the files of their time
+        // Stored seed files contain the files of their time.
+        for (const char* first : {"", "released/", "released/3a7a8fac_"}) {
           Program program = *block.program;
           CopyBuiltInFiles(program, first);
           identities.insert(IdentityOf(std::move(program)));

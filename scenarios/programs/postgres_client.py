@@ -5,6 +5,8 @@ from client import Session
 from model_client import Refused, Step, serve
 
 PROTOCOL_3 = 3 << 16
+# Class 40 without 40003, statement_completion_unknown: https://www.postgresql.org/docs/15/errcodes-appendix.html
+ROLLED_BACK = ("40000", "40001", "40002", "40P01")
 APPEND = "insert into lists values (%d, '%d') on conflict (key) do update set list = lists.list || ' ' || excluded.list"
 
 
@@ -29,8 +31,7 @@ class Postgres(Session):
                 if error["V"] != "ERROR":
                     raise OSError(error["M"])
         if error:
-            # Class 40 is a rollback: https://www.postgresql.org/docs/15/errcodes-appendix.html
-            raise (Refused if error["C"].startswith("40") else OSError)(error["M"])
+            raise (Refused if error["C"] in ROLLED_BACK else OSError)(error["M"])
         return column
 
     def query(self, text: str) -> bytes:
