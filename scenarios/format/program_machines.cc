@@ -211,7 +211,7 @@ bool AnyMentionsScenarioFolder(const std::vector<Command>& commands) {
                              [](const Command& words) { return std::ranges::any_of(words, MentionsScenarioFolder); });
 }
 
-bool NeedsScenarioFolder(const Scenario& scenario, const ProgramsPlan& plan) {
+bool UsesScenarioFolder(const ProgramsPlan& plan) {
   std::vector<Command> texts;
   const auto add = [&](const std::vector<Command>& commands) {
     texts.insert(texts.end(), commands.begin(), commands.end());
@@ -228,14 +228,37 @@ bool NeedsScenarioFolder(const Scenario& scenario, const ProgramsPlan& plan) {
       add(operation.end);
     }
   }
+  return AnyMentionsScenarioFolder(texts);
+}
+
+// Gives all variables their first values, then their second ones, and so on. With very many values, it assumes a use.
+bool MayUseScenarioFolder(const Program& program, std::uint32_t member, const ProgramsPlan& plan) {
+  constexpr int kMostTriedValues = 64;
+  for (int place = 0; place < kMostTriedValues; ++place) {
+    std::vector<core::Parameter> changes;
+    for (const Program::Variable& variable : program.variables()) {
+      if (place < variable.values_size()) changes.push_back({variable.key(), variable.values(place)});
+    }
+    if (changes.empty()) return false;
+    const absl::StatusOr<sim::programs::MemberPlan> revised = plan.revise(member, changes);
+    if (revised.ok() && UsesScenarioFolder({.machines = {revised->machine}, .operators = {revised->commands}}))
+      return true;
+  }
+  return true;
+}
+
+bool NeedsScenarioFolder(const Scenario& scenario, const ProgramsPlan& plan) {
+  if (UsesScenarioFolder(plan)) return true;
   // A fault may choose another program beside the scenario.
+  auto group = plan.groups.begin();
   for (const Program& program : scenario.cluster().programs()) {
+    if (MayUseScenarioFolder(program, (group++)->first, plan)) return true;
     for (const Program::Variable& variable : program.variables()) {
       if (std::ranges::any_of(variable.values(), [](const std::string& value) { return value.starts_with("./"); }))
         return true;
     }
   }
-  return AnyMentionsScenarioFolder(texts);
+  return false;
 }
 
 absl::StatusOr<sim::programs::MemberPlan> ReviseMember(const faultline::scenarios::Cluster& cluster,
