@@ -107,7 +107,7 @@ class Machine {
   virtual void StartTask(const std::vector<std::string>& words) = 0;
   // Kills all processes that tasks have started.
   virtual void KillTasks() = 0;
-  // Takes the command, the environment and the changed files of this plan, and syncs the disk.
+  // Takes the command, the environment and the changed files of this plan, and syncs the changes by tasks.
   virtual void Reconfigure(const MachinePlan& plan) = 0;
   virtual void Receive(std::uint32_t from, const Packet& packet) = 0;
   // Appends to the command's standard input.

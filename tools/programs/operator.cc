@@ -178,7 +178,7 @@ bool Computer::StopForOperation() {
   return !machine.running();
 }
 
-// It also syncs the disk.
+// It also syncs the operator's own changes. Those of the program stay unsynced, or a missing sync would be hidden.
 void Computer::Revise(const std::vector<core::Parameter>& changes) {
   for (const core::Parameter& change : changes) {
     work_.changes.push_back(change);

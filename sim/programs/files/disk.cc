@@ -169,6 +169,18 @@ void Disk::BeginSync(Inode& inode, SyncScope scope, Range range, SyncFate fate) 
   syncs_.push_back(std::move(sync));
 }
 
+void Disk::SyncChangesOfTasks() {
+  for (const InodeRef& file : DirtyFiles()) {
+    if (const std::uint64_t last = std::exchange(file->stored.of_task, 0)) Finish({file, last, false, context_.now});
+  }
+  CommitWhere(&Operation::is_of_task);
+}
+
+void Disk::CommitNames(const std::vector<std::string>& names) {
+  const auto is_named = [&](const Naming& naming) { return std::ranges::count(names, naming.name) > 0; };
+  CommitWhere([&](const Operation& operation) { return std::ranges::any_of(operation.names_before, is_named); });
+}
+
 Duration Disk::Advance() {
   if (context_.now < next_work_) return next_work_;
   next_work_ = kNever;
@@ -201,6 +213,7 @@ Duration Disk::Advance() {
 
 void Disk::Journal(Operation operation) {
   operation.sequence = ++sequence_;
+  operation.is_of_task = context_.serves_task && operation.kind != Operation::Kind::kFlush;
   CHECK(operation.sequence > committed_);  // a new operation is not durable yet
   journal_.push_back(std::move(operation));
   const Duration interval = model() <= DiskModel::kExt4 ? kCommitAfter : kXfsCommitAfter;
@@ -220,6 +233,7 @@ void Disk::AddPending(Inode& inode, Change change) {
   stored.dirty_bytes += CostOf(change);
   inode.usage->dirty_bytes += CostOf(change);
   change.sequence = sequence_;
+  if (context_.serves_task) stored.of_task = sequence_;
   stored.pending.push_back(std::move(change));
 }
 
@@ -279,6 +293,18 @@ void Disk::CommitOperationsOf(const Inode& inode, std::uint64_t up_to) {
     if (chosen[i]) needed.insert(subjects.begin(), subjects.end());
   }
   CommitOnly(chosen);
+}
+
+// The last one goes first, since it takes the earlier operations that it depends on with it.
+void Disk::CommitWhere(const std::function<bool(const Operation&)>& is_wanted) {
+  for (;;) {
+    const auto last = std::find_if(journal_.rbegin(), journal_.rend(), is_wanted);
+    if (last == journal_.rend()) return;
+    if (model() != DiskModel::kPosix) return Commit(last->sequence);
+    const std::size_t before = journal_.size();
+    CommitOperationsOf(*last->Subjects().front(), last->sequence);
+    CHECK(journal_.size() < before);
+  }
 }
 
 bool Disk::WriteData(Inode& inode, std::uint64_t up_to, Range range) const {

@@ -18,6 +18,7 @@
 // * Rebello et al., "Can Applications Recover from fsync Failures?", USENIX ATC 2020.
 #pragma once
 
+#include <functional>
 #include <initializer_list>
 #include <map>
 #include <string>
@@ -62,6 +63,10 @@ class Disk {
   void BeginSync(Inode& inode, SyncScope scope, Range range, SyncFate fate);
   // At once, and without a fault.
   void SyncAll() { Finish({nullptr, sequence_, true, context_.now}); }
+  // Likewise, but only the changes by an operator's commands, and the earlier ones that these depend on.
+  void SyncChangesOfTasks();
+  // Commits the operations on entries with one of these names, so that no power failure undoes them.
+  void CommitNames(const std::vector<std::string>& names);
   // Returns the time of the next background work.
   Duration Advance();
   // Afterwards, folders and page cache agree with the disk.
@@ -81,6 +86,7 @@ class Disk {
     std::uint64_t sequence = 0;
     Range range{};  // of a flush
     Attributes attributes_before{};
+    bool is_of_task = false;
 
     // The inodes whose earlier operations it depends on.
     [[nodiscard]] std::vector<const Inode*> Subjects() const;
@@ -107,6 +113,7 @@ class Disk {
   // inode with all that they depend on.
   void CommitOnly(const std::vector<bool>& chosen);
   void CommitOperationsOf(const Inode& inode, std::uint64_t up_to);
+  void CommitWhere(const std::function<bool(const Operation&)>& is_wanted);
   // Returns whether the data needs new metadata to be found.
   bool WriteData(Inode& inode, std::uint64_t up_to, Range range = {}) const;
   void Finish(const Sync& sync);

@@ -54,12 +54,19 @@ void FileSystem::Wipe() {
   files::Boot(*state_);
 }
 
-void FileSystem::Update(const std::map<std::string, std::string>& files) {
+void FileSystem::SyncAll() {
   state_->cache.CollectAll();
   state_->disk.SyncAll();
+}
+
+void FileSystem::Update(const std::map<std::string, std::string>& files) {
+  state_->cache.CollectStoresOfTasks();
+  state_->disk.SyncChangesOfTasks();
   for (const auto& [name, bytes] : files) {
     const auto old = state_->plan.files.find(name);
-    if (old == state_->plan.files.end() || old->second != bytes) files::InstallPlannedFile(*state_, name, bytes);
+    if (old != state_->plan.files.end() && old->second == bytes) continue;
+    state_->disk.CommitNames(files::Split(name, "/"));
+    files::InstallPlannedFile(*state_, name, bytes);
   }
 }
 

@@ -22,8 +22,11 @@ class FileSystem {
   // No file is open any more. The monotonic clock starts again afterwards.
   PowerLoss FailPower(Unsynced unsynced);
   void Wipe();
-  // Syncs the disk, and installs those of these files that differ from the plan's.
+  void SyncAll();
+  // Syncs the changes by tasks, and installs those of these files that differ from the plan's.
   void Update(const std::map<std::string, std::string>& files);
+  // The plan has another command or environment, which may name real files below /tmp.
+  void ShowNamedFiles();
   std::optional<DamagedFile> DamageFile(Damage damage, std::string_view pattern);
   // The shared mappings between these addresses have become writable.
   void AllowStores(Call& call, Address begin, Address end);

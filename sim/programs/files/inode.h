@@ -81,6 +81,7 @@ struct Stored {
   bool flush_at_close = false;
   bool has_delayed_blocks = false;  // some pending writes have no blocks yet
   std::uint64_t committed = 0;      // ahead of the rest of the journal
+  std::uint64_t of_task = 0;        // the last change of its data by an operator's command
 };
 
 struct Inode : std::enable_shared_from_this<Inode> {
@@ -133,6 +134,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
   RealDescriptor mirror;
   std::uint64_t mirror_inode = 0;
   bool written_through = false;
+  bool written_by_task = false;  // an operator's command made its last writable mapping
   int seals;
   Stored stored;
 

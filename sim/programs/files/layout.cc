@@ -141,3 +141,5 @@ void Boot(State& state) {
 }
 
 }  // namespace sim::programs::files
+
+void sim::programs::FileSystem::ShowNamedFiles() { files::ShowNamedFiles(*state_); }

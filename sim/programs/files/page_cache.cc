@@ -73,6 +73,7 @@ int PageCache::Mirror(Inode& file, bool written_through) {
   }
   if (written_through) {
     file.written_through = true;
+    file.written_by_task = context_.serves_task;
     if (file.store == Store::kDisk) collect_at_ = std::min(collect_at_, context_.now + kWriteBackAfter - kCommitAfter);
   }
   return file.mirror.fd();
@@ -94,7 +95,10 @@ void PageCache::CollectPages(Inode& file, Range range) {
     const std::uint64_t number = (range.begin + at) / kPageBytes;
     // After a failed sync the program may have stored the same bytes again, which no comparison shows.
     if (file.cache.PageAt(number).starts_with(page) && !file.stored.failed_pages.contains(number)) continue;
+    // The store belongs to the process that has mapped the file, and not to the one whose call reveals it.
+    const bool serves_task = std::exchange(context_.serves_task, file.written_by_task);
     Keep(file, Change::Write(range.begin + at, std::string(page)));
+    context_.serves_task = serves_task;
     if (file.usage->space > context_.settings.disk_bytes)
       throw Unsupported("fills its disk through a mapping (cluster.kernel.disk_size_mib)");
   }
@@ -110,6 +114,13 @@ void PageCache::Keep(Inode& file, const Change& change) {
 void PageCache::CollectAll() {
   for (const std::weak_ptr<Inode>& entry : mirrored_) {
     if (const InodeRef file = entry.lock(); file && file->store == Store::kDisk) Collect(*file);
+  }
+}
+
+void PageCache::CollectStoresOfTasks() {
+  for (const std::weak_ptr<Inode>& entry : mirrored_) {
+    const InodeRef file = entry.lock();
+    if (file && file->store == Store::kDisk && file->written_by_task) Collect(*file);
   }
 }
 

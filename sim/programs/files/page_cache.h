@@ -25,6 +25,7 @@ class PageCache {
   int Mirror(Inode& file, bool written_through);
   void Collect(Inode& file, Range range = {});
   void CollectAll();
+  void CollectStoresOfTasks();
   [[nodiscard]] InodeRef FileOf(const Mapping& mapping) const;
   [[nodiscard]] bool has_many_mirrors() const;
   // Closes all mirrors but those with these real inodes.

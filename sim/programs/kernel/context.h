@@ -40,6 +40,7 @@ struct Context {
 
   KernelPlan settings{};
   std::string_view limit{};  // the limit of the simulation that makes the current call fail
+  bool serves_task = false;  // an operator's command makes the current call
 
   [[nodiscard]] Duration wall() const { return now + wall_offset; }
 

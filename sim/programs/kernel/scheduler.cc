@@ -92,15 +92,20 @@ class ScheduledMachine final : public Machine {
   void Start() override {
     CHECK(!running());
     kernel_.refusals.Clear();
+    is_disk_new_ = false;
     command_ = Launch(kernel_.plan.command, false);
   }
   void StartTask(const std::vector<std::string>& words) override { task_ = Launch(words, true); }
   void KillTasks() override { KillIf(&Process::is_of_task); }
   void Reconfigure(const MachinePlan& plan) override {
+    const bool is_earlier_edition = context_.settings.edition < 3;
+    const bool is_other_program = plan.command != kernel_.plan.command || plan.environment != kernel_.plan.environment;
+    if (is_earlier_edition || is_disk_new_) kernel_.files.SyncAll();
     kernel_.files.Update(plan.files);
     kernel_.plan.files = plan.files;
     kernel_.plan.command = plan.command;
     kernel_.plan.environment = plan.environment;
+    if (is_other_program && !is_earlier_edition) kernel_.files.ShowNamedFiles();
   }
 
   void Receive(std::uint32_t from, const Packet& packet) override { kernel_.network.Receive(from, packet); }
@@ -134,7 +139,10 @@ class ScheduledMachine final : public Machine {
     return loss;
   }
 
-  void WipeDisk() override { kernel_.files.Wipe(); }
+  void WipeDisk() override {
+    kernel_.files.Wipe();
+    is_disk_new_ = true;
+  }
 
   std::optional<DamagedFile> DamageFile(Damage damage, std::string_view pattern) override {
     return kernel_.files.DamageFile(damage, pattern);
@@ -239,7 +247,9 @@ class ScheduledMachine final : public Machine {
   }
 
   void Attempt(Thread& thread) {
+    context_.serves_task = thread.process.is_of_task;
     Result result = thread.call.Attempt();
+    context_.serves_task = false;
     if (result == kBlocks) {
       thread.state = Thread::State::kBlocked;
       return;
@@ -294,6 +304,7 @@ class ScheduledMachine final : public Machine {
   int last_thread_ = 0;
   bool powered_ = false;
   bool paused_ = false;
+  bool is_disk_new_ = true;  // the command has never run on it
   std::FILE* call_log_;
 };
 
