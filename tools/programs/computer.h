@@ -19,6 +19,7 @@
 #include "sim/model/physics.h"
 #include "tools/programs/assertions.h"
 #include "tools/programs/console.h"
+#include "tools/programs/demands.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
 #include "tools/programs/task_runner.h"
@@ -146,6 +147,9 @@ class Computer final : public Host {
 
   // --- supervision.cc ---
   void Supervise(sim::programs::Exit exit);
+  // Whether a process that dies of this signal has a bug, although SIGTERM or a fault of the disk justifies its end.
+  [[nodiscard]] bool IsInexcusable(int signal) const;
+  void ReportInexcusable(sim::programs::Exit exit);
   [[nodiscard]] bool IsStartingUp() const;
   void ExcuseFailure(std::string_view fault);
   [[nodiscard]] std::string FaultThatCutsOff() const;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "tools/programs/evidence.h"
 
@@ -46,5 +47,7 @@ Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
   }
   return demands;
 }
+
+bool HasEarlierRules(const sim::Plan& plan) { return plan.programs->machines.front().kernel.edition < 3; }
 
 }  // namespace tools::programs

@@ -26,4 +26,8 @@ struct Demands {
 
 Demands DemandsOf(const sim::Plan& plan, const sim::Report& report);
 
+// A seed file of an earlier kernel edition keeps its course and its verdict. So it is spared the later rules for
+// signals, output, operations, wiped members and tests.
+bool HasEarlierRules(const sim::Plan& plan);
+
 }  // namespace tools::programs

@@ -1,6 +1,6 @@
 // The supervisor of a computer's process. It starts a failed process again, and decides what the failure shows.
 //
-// 1. SIGTERM and faults of the disk justify any end. An operation that stops the node justifies an exit.
+// 1. SIGTERM and faults of the disk justify a deliberate end. An operation that stops the node justifies an exit.
 // 2. A fault that may cut the node off from its peers justifies an error status, but no fatal signal or panic.
 // 3. A restarted process is on probation at first. Three failures in a row on probation violate `restart`.
 // 4. Any other failure violates `no-crash`. One on probation does so when a later start has succeeded.
@@ -41,6 +41,7 @@ bool MayCutOff(const sim::FaultWindow& window, core::NodeId node) {
 void Computer::Supervise(sim::programs::Exit exit) {
   const sim::Plan& plan = cluster_.setup.plan;
   const bool on_probation = std::exchange(life_.on_probation, false);
+  if (life_.terminated || !life_.excuse.empty()) ReportInexcusable(exit);
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
   const bool has_faults = plan.windows ? !plan.windows->empty() : !plan.faults.empty();
   if (behaviour_->JudgeExit(exit, console_.LastLines(kQuotedLines), has_faults && Effects() == 0)) return;
@@ -52,22 +53,44 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const std::string exits = WordsOf(acts::Exits{exit});
   if (is_client()) throw Misconfigured(exits + ", but a client must keep reading operations" + LastOutput());
   const bool ended_well = exit.code == 0 && exit.signal == 0;
-  if (!ended_well || ServesClients(plan, node_)) crashed_process_.reset();
+  // A script turns its child's signal into a status, and no excuse for that status covers the signal.
+  const bool gives_up = exit.signal == 0 && exit.code != 0 && !console_.HasPanicked(now().time_since_epoch());
+  const std::string cut_off_by = gives_up ? FaultThatCutsOff() : "";
+  const bool is_excused = !HasEarlierRules(plan) && !(life_.excuse.empty() && cut_off_by.empty());
+  if (!is_excused && (!ended_well || ServesClients(plan, node_))) crashed_process_.reset();
   if (ended_well && life_.excuse.empty() && !ServesClients(plan, node_)) return;
   step_->restart_after = life_.restart;
   if (!on_probation) NoteEnd("its own exit");
   if (!life_.excuse.empty()) return ExcuseFailure(life_.excuse);
   if (IsStartingUp()) throw Misconfigured(exits + " at its first start, before any fault" + LastOutput());
 
-  const bool gives_up = exit.signal == 0 && exit.code != 0 && !console_.HasPanicked(now().time_since_epoch());
-  if (const std::string fault = gives_up ? FaultThatCutsOff() : ""; !fault.empty()) {
+  if (!cut_off_by.empty()) {
     restarts_.unsteady = true;
-    return Log(acts::Other{"may have been cut off by " + fault + ", which justifies its exit"});
+    return Log(acts::Other{"may have been cut off by " + cut_off_by + ", which justifies its exit"});
   }
   Failure failure{exits + (ended_well ? " although clients need it" : ""),
                   console_.LastLines(kQuotedLines),
                   {.exit_status = StatusOf(exit)}};
   if (on_probation) return FailProbation(std::move(failure));
+  Announce(facts::LibraryFailed{Describe(std::move(failure))});
+}
+
+// No program wants a bad address or a division by zero. But abort(3) is the usual way to refuse a bad disk. A trap
+// instruction, which raises SIGILL, is another one if the program has just complained. SIGTERM is a reason for neither.
+bool Computer::IsInexcusable(int signal) const {
+  constexpr int kIllegal = 4, kAbort = 6, kBus = 7, kArithmetic = 8, kSegmentation = 11;  // signal(7), for x86-64
+  if (HasEarlierRules(cluster_.setup.plan)) return false;
+  if (signal == kSegmentation || signal == kBus || signal == kArithmetic) return true;
+  if (life_.excuse.empty()) return signal == kAbort || signal == kIllegal;
+  return signal == kIllegal && AlarmOf(console_.last_line()) == Alarm::kNone &&
+         !console_.HasPanicked(now().time_since_epoch());
+}
+
+void Computer::ReportInexcusable(sim::programs::Exit exit) {
+  if (is_client() || !IsInexcusable(exit.signal)) return;
+  crashed_process_.reset();
+  const std::string when = life_.terminated ? " during a shutdown" : " after " + std::string(life_.excuse);
+  Failure failure{WordsOf(acts::Exits{exit}) + when, console_.LastLines(kQuotedLines), {.exit_status = StatusOf(exit)}};
   Announce(facts::LibraryFailed{Describe(std::move(failure))});
 }
 
@@ -138,7 +161,8 @@ void Computer::ReviewProbation() {
 }
 
 void Computer::ProcessCrashed(std::string_view executable, int signal) {
-  if (step_ == nullptr || is_client() || life_.terminated || !life_.excuse.empty() || crashed_process_) return;
+  if (step_ == nullptr || is_client() || crashed_process_) return;
+  if ((life_.terminated || !life_.excuse.empty()) && !IsInexcusable(signal)) return;
   const std::string name = Excerpt(executable.substr(executable.rfind('/') + 1), kLongestName);
   crashed_process_ = {{"has a process (" + name + ") that " + WordsOf(acts::Exits{{.signal = signal}})}, now()};
 }
