@@ -148,6 +148,7 @@ void Computer::StartProcess() {
   if (!has_run_) earlier_effects_ = Effects();
   life_ = {.began = now(), .on_probation = starts_ > 0 && !is_client(), .excuse = damage_};
   console_.ForgetLastLines();
+  output_.OnStart(now().time_since_epoch());
   console_.Remark("starts", now().time_since_epoch());
   behaviour_->Start();
   ObserveStart();
@@ -247,7 +248,8 @@ void Computer::NoteDamage(std::string_view cause) {
 void Computer::AddTo(sim::Report& report) {
   const sim::programs::Machine* const machine = behaviour_ ? behaviour_->machine() : nullptr;
   if (machine == nullptr) return;
-  console_.Flush(report.simulated, [](const std::string&) {});
+  console_.Flush(report.simulated, [&](const std::string& line) { output_.OnLine(2, line, report.simulated); });
+  if (is_member() && output_.shows_work()) report.programs->has_written = true;
   report.programs->nodes.push_back(
       {Name(), ProgramName(), starts_, machine->calls(), console_.Text(), machine->stalls(), left_early_});
   if (!cluster_.served && !report.violation && ServesClients(cluster_.setup.plan, node_) &&

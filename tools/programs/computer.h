@@ -22,6 +22,7 @@
 #include "tools/programs/demands.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
+#include "tools/programs/output_evidence.h"
 #include "tools/programs/task_runner.h"
 #include "tools/programs/workload.h"
 
@@ -225,6 +226,7 @@ class Computer final : public Host {
   bool left_early_ = false;
   bool broken_ = false;  // the behaviour has thrown
   Console console_;
+  OutputEvidence output_;
   std::unique_ptr<Behaviour> behaviour_;  // last, since its destructor may use the hardware
 };
 

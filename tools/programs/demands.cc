@@ -25,7 +25,7 @@ std::string WhyIdle(const sim::Report& report) {
   if (std::ranges::all_of(programs.nodes, &sim::programs::NodeReport::left_early))
     return "every program exited with status 0 before any fault";
   if (programs.evidence.empty() && programs.assertions.empty() && !programs.has_written && report.messages.sent == 0)
-    return "no program sent, wrote or asserted anything; add workload.client or workload.test";
+    return "no program sent, wrote or asserted anything, error messages aside; add workload.client or workload.test";
   return "";
 }
 

@@ -73,8 +73,11 @@ void Computer::Print(int stream, std::string_view bytes) {
   if (stream == sim::programs::kAssertionsStream) return assertions_.Read(bytes);
   if (stream == sim::programs::kOperatorStream) return task_.Print(bytes);
   if (stream == 1 && behaviour_->TakeOutput(bytes)) return;
-  if (is_member()) cluster_.has_written = true;
-  console_.Print(stream, bytes, now().time_since_epoch(), [this](const std::string& line) { ObserveLine(line); });
+  if (is_member() && HasEarlierRules(cluster_.setup.plan)) cluster_.has_written = true;
+  console_.Print(stream, bytes, now().time_since_epoch(), [this, stream](const std::string& line) {
+    output_.OnLine(stream, line, now().time_since_epoch());
+    ObserveLine(line);
+  });
 }
 
 void Computer::Exited(sim::programs::Exit exit) {
@@ -83,6 +86,7 @@ void Computer::Exited(sim::programs::Exit exit) {
   if (exit.code == 0 && exit.signal == 0 && Effects() == earlier_effects_) left_early_ = true;
   has_run_ = true;
   LogEnd(acts::Exits{exit});
+  if (!life_.terminated) output_.OnExit(now().time_since_epoch());
 }
 
 bool Computer::runs() const { return step_->physics.processes[node_].up() && !paused_; }
@@ -123,8 +127,10 @@ void Computer::LogEnd(const Act& act) {
   if (std::holds_alternative<acts::IsKilled>(act)) stop = Stop::kKill;
   if (std::holds_alternative<acts::LosesPower>(act)) stop = Stop::kPowerFailure;
   if (is_member()) cluster_.setup.promises().NoteStop(stop, now());
-  console_.Flush(now().time_since_epoch(),
-                 [this](const std::string& line) { Record([&] { return acts::Logs{line}; }); });
+  console_.Flush(now().time_since_epoch(), [this](const std::string& line) {
+    output_.OnLine(2, line, now().time_since_epoch());
+    Record([&] { return acts::Logs{line}; });
+  });
   Log(act);
 }
 

@@ -90,6 +90,13 @@ Cause CauseOf(std::string_view line) {
              : Cause::kNone;
 }
 
+bool IsErrorMessage(std::string_view line) {
+  return SeverityOf(line) != Severity::kNone ||
+         HasAny(LowerCase(line), {"not found", "no such ", "no module ", "denied", "not permitted", "usage:", "cannot ",
+                                  "can't ", "could not ", "unable to ", "failed", "refused", "invalid ", "illegal ",
+                                  "unknown option", "unrecognized ", "is a directory"});
+}
+
 std::string LogExcerpt::Text(std::string_view mark) const {
   std::string text;
   for (const std::string* earlier : {&cause, &headline}) {

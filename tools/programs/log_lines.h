@@ -29,6 +29,9 @@ Alarm AlarmOf(std::string_view line);
 enum class Cause : std::uint8_t { kNone, kComplaint, kCrash, kRootOfException };
 Cause CauseOf(std::string_view line);
 
+// Whether a shell, a loader or the program itself says that something did not work. A warning is no error.
+bool IsErrorMessage(std::string_view line);
+
 // The end of a log.
 struct LogExcerpt {
   std::string headline{};  // an earlier line that is more telling, such as a panic above its stack; empty: none is
