@@ -327,9 +327,14 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   Write(ExpectedOf(report), *file.mutable_expected());
   if (!report.programs) return file;
   *file.mutable_platform() = PlatformOf(scenario, report);
-  // A replay would take a swarm's idle faults for typed ones, and call the run inconclusive.
+  // A replay would take a swarm's idle, late or skipped faults for typed ones, and call the run inconclusive.
+  const sim::Plan& plan = scenario.plan;
+  const bool must_all_count =
+      plan.programs->has_test ||
+      std::ranges::any_of(plan.programs->operators, [](const auto& one) { return !one.operations.empty(); });
+  const bool has_spare_faults = must_all_count && plan.typed_faults < plan.faults.size();
   const auto is_idle = [](const sim::FaultReport& fault) { return fault.effects == 0; };
-  if (report.outcome == sim::Outcome::kHolds && std::ranges::all_of(report.faults, is_idle))
+  if (report.outcome == sim::Outcome::kHolds && (has_spare_faults || std::ranges::all_of(report.faults, is_idle)))
     file.mutable_scenario()->clear_faults();
   return file;
 }

@@ -25,7 +25,17 @@ struct NodeReport {
 
 // One thing that the programs must have done before the run may hold.
 struct Evidence {
-  enum class Kind : std::uint8_t { kOperation, kAfterHealing, kMember, kRollCall, kOperatorsWork };
+  // kOperated counts the turns of one of a program's `operations`: all, those that succeeded, and those that failed.
+  // With kUntested, the error says why a fault tested nothing.
+  enum class Kind : std::uint8_t {
+    kOperation,
+    kAfterHealing,
+    kMember,
+    kRollCall,
+    kOperatorsWork,
+    kOperated,
+    kUntested
+  };
   Kind kind{};
   std::string subject{};  // an operation, a member such as "n1", or with kRollCall both: "write at n1"
   std::uint64_t tried = 0;
@@ -34,6 +44,7 @@ struct Evidence {
   std::uint64_t times_of_error = 0;
 
   [[nodiscard]] bool missing() const { return tried > 0 && shown == 0; }
+  [[nodiscard]] bool is_of_faults() const { return kind == Kind::kOperated || kind == Kind::kUntested; }
 };
 
 struct MaelstromFigures {
@@ -55,7 +66,7 @@ struct ProgramsReport {
   bool attacked_first_start = false;
   std::string_view file_system{};  // empty: no power failure met an unsynced change
   std::optional<MaelstromFigures> maelstrom{};
-  bool has_written = false;  // some member has changed a file or printed something
+  bool has_written = false;  // some member has changed a file or printed more than error messages
 };
 
 // An empty report if the nodes are no programs.

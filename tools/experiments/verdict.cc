@@ -101,7 +101,11 @@ void AddMissingEvidence(const sim::Report& report, const programs::Demands& dema
   if (covered && !report.excused.empty()) return;
   auto place = shortfalls.begin();
   for (const programs::Demands::Missing& missing : demands.missing) {
-    if (!covered || !missing.is_after_healing) place = shortfalls.insert(place, {"", missing.text, true}) + 1;
+    if (missing.untested || (covered && missing.is_after_healing)) continue;
+    place = shortfalls.insert(place, {"", missing.text, true}) + 1;
+  }
+  for (const programs::Demands::Missing& missing : demands.missing) {
+    if (missing.untested) shortfalls.push_back({.monitor = "", .text = missing.text, .untested = true});
   }
 }
 

@@ -166,6 +166,9 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   DropCountedFacts(report);
   report.programs->assertions = cluster.assertions;
   report.programs->evidence = cluster.setup.evidence.Evidence();
+  cluster.operations.AddTotals(report.programs->evidence);
+  if (!report.violation && !HasEarlierRules(cluster.setup.plan))
+    cluster.operations.AddShortfalls(report.programs->evidence);
   cluster.workload.Finish(report);
 }
 

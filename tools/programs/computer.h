@@ -22,6 +22,7 @@
 #include "tools/programs/demands.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
+#include "tools/programs/operation_log.h"
 #include "tools/programs/output_evidence.h"
 #include "tools/programs/task_runner.h"
 #include "tools/programs/workload.h"
@@ -123,6 +124,8 @@ class Computer final : public Host {
   // --- operator.cc ---
   void PlanSetUp();
   void PlanOperation(const sim::MachineOrder& order);
+  // Returns its place in the cluster's log.
+  std::size_t AddTurn(const sim::MachineOrder& order);
   void BeginInstallation();
   // Takes all steps that are possible now.
   void Operate();
@@ -243,6 +246,8 @@ struct Cluster {
   // The members that have had their `setup`, their `bootstrap` or `join`, and that are ready.
   std::uint32_t installed = 0, joined = 0, ready = 0;
   std::uint64_t operations_planned = 0;  // the operator takes them in this order
+  std::uint64_t operations_ended = 0;
+  OperationLog operations{};
   core::Duration storm_began{};
   bool lost_unsynced = false;  // a power failure has met a change that was not durable
   bool has_written = false;    // see ProgramsReport

@@ -2,9 +2,11 @@
 // (tools/experiments/verdict.h). A protocol has none: its invariants say what they lack.
 #pragma once
 
+#include <cstdint>
 #include <string>
 #include <vector>
 
+#include "sim/programs/report.h"
 #include "sim/report.h"
 
 namespace tools::programs {
@@ -13,6 +15,7 @@ struct Demands {
   struct Missing {
     std::string text;
     bool is_after_healing = false;  // an invariant of progress would report it too
+    bool untested = false;          // see sim::Shortfall
   };
   std::vector<Missing> missing{};
   std::string why_idle{};
@@ -25,6 +28,13 @@ struct Demands {
 };
 
 Demands DemandsOf(const sim::Plan& plan, const sim::Report& report);
+
+// The entry of a report that says why a fault tested nothing.
+sim::programs::Evidence UntestedBecause(std::string why);
+
+// Whether the scenario states the fault at this place itself, so that the run must test it. A swarm draws the others.
+// A seed file does not tell them apart. It lists no faults if it was shrunk, or if its run held with drawn ones.
+bool IsOwnFault(const sim::Plan& plan, std::uint32_t place);
 
 // A seed file of an earlier kernel edition keeps its course and its verdict. So it is spared the later rules for
 // signals, output, operations, wiped members and tests.

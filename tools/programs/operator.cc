@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/engine.h"
+#include "sim/fault.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {
@@ -64,7 +65,14 @@ void Computer::PlanSetUp() {
 
 void Computer::PlanOperation(const sim::MachineOrder& order) {
   const auto found = std::ranges::find(work_.plan.operations, order.text, &sim::programs::OperationPlan::name);
-  if (found == work_.plan.operations.end()) return;  // another program has it
+  using Fate = OperationLog::Fate;
+  const auto logged = [this, entry = AddTurn(order)]() -> OperationLog::Turn& {
+    return cluster_.operations.turns[entry];
+  };
+  if (found == work_.plan.operations.end()) {
+    logged().fate = Fate::kUndeclared;
+    return;
+  }
   const auto place = static_cast<std::size_t>(found - work_.plan.operations.begin());
   const sim::Plan& plan = cluster_.setup.plan;
   const std::uint64_t turn = cluster_.operations_planned++;
@@ -79,9 +87,11 @@ void Computer::PlanOperation(const sim::MachineOrder& order) {
   const auto add_commands = [&](std::vector<sim::programs::Command> sim::programs::OperationPlan::*list,
                                 bool persists) {
     for (std::size_t i = 0; i < ((*found).*list).size(); ++i) {
-      add([this, &plan, place, list, i, persists, is_over] {
+      add([this, &plan, place, list, i, persists, is_over, logged] {
         if (RunCommand((work_.plan.operations[place].*list)[i], plan.programs->recovery_timeout)) return true;
         if (persists || task_.is_running() || !is_over()) return false;
+        logged().fate = Fate::kGivenUp;
+        logged().error = task_.TroubleInOneLine();
         task_.GiveUp(*behaviour_->machine());
         Log(acts::Operates{"gives up " + std::exchange(work_.operation, "")});
         return true;
@@ -89,9 +99,11 @@ void Computer::PlanOperation(const sim::MachineOrder& order) {
     }
   };
 
-  work_.steps.emplace_back([this, &plan, turn, name = found->name, stops = found->stops] {
-    if (turn != cluster_.operations_planned - cluster_.setup.open_operations) return false;
+  work_.steps.emplace_back([this, &plan, turn, logged, name = found->name, stops = found->stops] {
+    if (turn != cluster_.operations_ended) return false;
     if (now().time_since_epoch() >= plan.storm) return true;
+    logged().fate = Fate::kBegun;
+    logged().is_after_test = plan.programs->has_test && cluster_.computers[plan.nodes]->life_.has_ended;
     work_.operation = name;
     work_.expects_exit = stops;
     Log(acts::Operates{"begins " + name});
@@ -110,12 +122,37 @@ void Computer::PlanOperation(const sim::MachineOrder& order) {
     });
     add([this] { return now() - life_.began >= kRestartDelay; });
   }
-  add([this, kind = order.kind] {
+  add([this, logged, kind = order.kind] {
+    logged().fate = Fate::kDone;
     ++step_->physics.effects[kind];
     Log(acts::Operates{"has finished " + std::exchange(work_.operation, "")});
     return true;
   });
-  work_.steps.emplace_back([this] { return cluster_.setup.open_operations-- > 0; });
+  work_.steps.emplace_back([this] {
+    ++cluster_.operations_ended;
+    --cluster_.setup.open_operations;
+    return true;
+  });
+}
+
+// The order comes from the latest window that names this operation and this node.
+std::size_t Computer::AddTurn(const sim::MachineOrder& order) {
+  const sim::ActiveFault* latest = nullptr;
+  for (const sim::ActiveFault& fault : *step_->windows) {
+    const sim::FaultWindow& window = fault.window;
+    const bool matches = fault.kind == order.kind && fault.HasCome(now()) &&
+                         std::ranges::count(window.nodes, core::NodeId{node_}) > 0 &&
+                         std::ranges::count(window.params, order.text, &core::Parameter::value) > 0;
+    if (matches && (latest == nullptr || window.begin > latest->window.begin)) latest = &fault;
+  }
+  OperationLog::Turn turn{order.text, node_};
+  if (latest != nullptr) {
+    turn.fault = latest->window.fault;
+    turn.ordinal = latest->window.ordinal;
+    turn.is_own = IsOwnFault(cluster_.setup.plan, latest->place);
+  }
+  cluster_.operations.turns.push_back(std::move(turn));
+  return cluster_.operations.turns.size() - 1;
 }
 
 void Computer::BeginInstallation() {
@@ -203,10 +240,10 @@ void Computer::CheckReadyTimeout(absl::FunctionRef<std::string()> why) const {
 }
 
 std::string Computer::UnfinishedWork() const {
-  const std::string trouble = task_.Trouble();
+  const std::string trouble = task_.TroubleInOneLine();
   if (work_.operation.empty() && trouble.empty()) return "";
   return absl::StrCat(work_.operation.empty() ? "the set-up" : "the operation " + work_.operation, " of ", Name(),
-                      " did not end", trouble.empty() ? "" : ": ", trouble.substr(0, trouble.find(';')));
+                      " did not end", trouble.empty() ? "" : ": ", trouble);
 }
 
 }  // namespace tools::programs

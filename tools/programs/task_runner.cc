@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
 
 namespace tools::programs {
 namespace {
@@ -56,6 +57,10 @@ void TaskRunner::Print(std::string_view bytes) {
 std::string TaskRunner::Trouble() const {
   if (command_.empty() || !failure_.empty()) return failure_;
   return command_ + " does not end" + output_.LastLines(Console::kLastLines).Text("\n    ");
+}
+
+std::string TaskRunner::TroubleInOneLine() const {
+  return absl::StrReplaceAll(Trouble(), {{"with:\n    ", "with | "}, {"\n    ", " | "}});
 }
 
 void TaskRunner::Fail(std::string how) {

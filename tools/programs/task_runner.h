@@ -29,6 +29,7 @@ class TaskRunner {
   [[nodiscard]] bool is_running() const { return began_.has_value(); }
   // "`initdb` exits with status 1; its output ends with: …". Empty: no command is in progress.
   [[nodiscard]] std::string Trouble() const;
+  [[nodiscard]] std::string TroubleInOneLine() const;
 
  private:
   void Fail(std::string how);

@@ -18,6 +18,8 @@ void WriteEvidence(const std::vector<Evidence>& all, FieldWriter& out) {
     out.BeginObject();
     out.Text("kind", evidence.kind == Evidence::Kind::kOperation       ? "operation"
                      : evidence.kind == Evidence::Kind::kOperatorsWork ? "operator"
+                     : evidence.kind == Evidence::Kind::kOperated      ? "operated"
+                     : evidence.kind == Evidence::Kind::kUntested      ? "untested"
                      : evidence.kind == Evidence::Kind::kMember        ? "member"
                                                                        : "after_healing");
     out.Text("subject", evidence.subject);
@@ -27,6 +29,11 @@ void WriteEvidence(const std::vector<Evidence>& all, FieldWriter& out) {
     out.EndObject();
   }
   out.EndArray();
+}
+
+std::string OperatedLine(const Evidence& evidence) {
+  return absl::StrCat("operation ", evidence.subject, ": ", Grouped(evidence.shown), " of ", Grouped(evidence.tried),
+                      " succeeded", evidence.times_of_error > 0 ? "; the last error: " : "", evidence.commonest_error);
 }
 
 std::string MaelstromLines(const sim::programs::MaelstromFigures& figures) {
@@ -83,6 +90,8 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
     text += (text.empty() ? "  evidence    " : "              ") + line + "\n";
   };
   for (const Evidence& evidence : report.evidence) {
+    if (evidence.kind == Evidence::Kind::kOperated) add(OperatedLine(evidence));
+    if (evidence.is_of_faults()) continue;  // the verdict says why a fault tested nothing
     if (evidence.kind == Evidence::Kind::kMember) {
       ++members;
       if (evidence.shown == 0) silent += " " + evidence.subject;
