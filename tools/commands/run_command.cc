@@ -37,6 +37,7 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
+#include "tools/tallies/operation_totals.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/junit.h"
@@ -157,6 +158,7 @@ class RunSession {
   std::atomic<std::int64_t> reached_ = 0;  // the simulated time of a run in progress
   Exports exports_{options_.exports, OutputsOfRun(options_), experiment_.inputs};
   Summary summary_;
+  OperationTotals operations_;
   core::Duration settle_asked_for_{};
   std::optional<sim::Report> kept_;        // the run that files and explanations are about
   std::optional<sim::Report> first_;       // the first seed's run
@@ -192,6 +194,7 @@ void RunSession::Hear(const sim::Report& report) {
   if (!many() || !IsUntested(report)) Worsen(ExitCodeOf(plan_, report));
   summary_.Add(report);
   settle_asked_for_ = std::max(settle_asked_for_, SettleAskedFor(report));
+  operations_.Add(plan_.name, report);
   if (!first_) first_ = report;
   if (!unexpected_ && !ways().has_handlers && !report.as_expected) unexpected_ = report;
   Keep(report);
@@ -243,6 +246,8 @@ void RunSession::ShowProgress() {
 // `pooled` allows one run to make no checks of an invariant, or to lose every span, but not all runs. Empty: no doubt.
 std::string RunSession::DoubtAboutPool() const {
   if (many() && summary_.untested > 0 && summary_.tested == 0) return "the faults tested no promise in any run";
+  if (const std::vector<std::string> failed = operations_.NeverSucceeded(); !failed.empty())
+    return "the operation " + failed.front() + " succeeded in no run";
   if (!plan_.pooled || !many() || summary_.violated + summary_.excused >= summary_.runs) return "";
   if (summary_.lost_all == summary_.runs) return "every run lost spans, and stored none";
   const std::vector<std::string> unchecked = summary_.NeverChecked();

@@ -221,6 +221,7 @@ int CodeOf(const FuzzResults& results) {
 }
 
 int CodeWithoutViolations(const FuzzResults& results) {
+  if (!results.operations.NeverSucceeded().empty()) return kInconclusive;
   // As in `run`, an inconclusive run is not a success. Runs that need not make progress count as expected.
   std::uint64_t told = results.as_expected + results.violated + results.missed;
   for (const auto& [target, runs] : results.untested) told += results.tested.contains(target) ? runs : 0;
@@ -246,6 +247,9 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   }
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
+  for (const std::string& name : results.operations.NeverSucceeded())
+    text += "  " + style.Doubtful("no evidence") + " the operation " + scenarios::Printable(name) +
+            " succeeded in no run\n";
   for (const auto& [reason, runs] : results.unsupported)
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
   text += AssertionLines(results.assertions) + SpanLines(results.spans, nullptr);
@@ -296,6 +300,8 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   if (const auto useless = results.UselessTargets(); !useless.empty()) WriteNames(out, "lost_every_span", useless);
   if (results.decided_too_early > 0) out.Whole("decided_too_early", results.decided_too_early);
   if (!results.untested.empty()) out.Whole("untested", results.UntestedRuns());
+  if (const auto failed = results.operations.NeverSucceeded(); !failed.empty())
+    WriteNames(out, "failed_operations", failed);
   out.EndObject();
   return out.Take() + "\n";
 }

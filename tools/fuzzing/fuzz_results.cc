@@ -16,6 +16,8 @@ namespace {
 using Proto = faultline::tools::FuzzResults;
 
 constexpr std::uint32_t kFormat = 1;
+// A file lists each operation among the kinds of fault, with this prefix. Its windows and effects count runs.
+constexpr std::string_view kBeforeOperation = "operation ";
 
 core::Fingerprint Sum(const core::Fingerprint& a, const core::Fingerprint& b) {
   return {a.high + b.high, a.low + b.low};
@@ -185,6 +187,7 @@ void FuzzResults::AddToTarget(const std::string& target, const std::string& expe
   }
   if (IsUntested(report)) ++untested[target];
   if (IsTested(report)) ++tested[target];
+  operations.Add(target, report);
   if (expected.empty()) return;
   Canary& canary = canaries[{target, expected}];
   ++canary.runs;
@@ -266,6 +269,12 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_windows(total.windows);
     added.set_effects(total.effects);
   }
+  for (const auto& [name, runs] : results.operations.runs) {
+    auto& added = *proto.add_struck();
+    added.set_fault(std::string(kBeforeOperation) + name);
+    added.set_windows(runs.tried);
+    added.set_effects(runs.succeeded);
+  }
   for (const auto& [name, runs] : results.cells) {
     auto& added = *proto.add_cell();
     added.set_name(name);
@@ -342,7 +351,13 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   results.digests = *digests;
   for (const auto& one : proto.judged())
     results.judged[one.monitor()] = {one.times(), one.violated(), one.inconclusive()};
-  for (const auto& one : proto.struck()) results.struck[one.fault()] = {one.windows(), one.effects()};
+  for (const auto& one : proto.struck()) {
+    if (one.fault().starts_with(kBeforeOperation)) {
+      results.operations.runs[one.fault().substr(kBeforeOperation.size())] = {one.windows(), one.effects()};
+    } else {
+      results.struck[one.fault()] = {one.windows(), one.effects()};
+    }
+  }
   for (const auto& one : proto.cell()) results.cells[one.name()] = one.runs();
   for (const auto& one : proto.drawn()) {
     const std::size_t space = one.name().find(' ');
@@ -423,6 +438,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   for (const auto& [target, runs] : b.tested) joined.tested[target] += runs;
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
+  joined.operations.Join(b.operations);
   KeepFirstOfEachKind(joined);
   return joined;
 }

@@ -14,6 +14,7 @@
 #include "sim/report.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/fuzzing/traits.h"
+#include "tools/tallies/operation_totals.h"
 #include "tools/tallies/span_totals.h"
 
 namespace tools {
@@ -84,6 +85,7 @@ struct FuzzResults {
   std::uint64_t decided_too_early = 0;              // traces
   // By target: the runs that are inconclusive only because their faults tested no promise, and those that tested one.
   std::map<std::string, std::uint64_t> untested{}, tested{};
+  OperationTotals operations{};
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.
