@@ -9,6 +9,7 @@
 #include "invariants/traits.h"
 #include "sim/programs/plan.h"
 #include "sim/promise_counts.h"
+#include "sim/programs/report.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
@@ -80,6 +81,13 @@ bool MissesPromise(const sim::Plan& plan, const sim::Report& report, const std::
          report.promises->tried > 0 && report.promises->acknowledged == 0;
 }
 
+// The shrinker ends the storm soon after the violation. So a slower program may lose the turn in which it failed.
+bool SkipsOperation(const sim::Report& report) {
+  return std::ranges::any_of(sim::programs::ReportOf(report).evidence, [](const sim::programs::Evidence& one) {
+    return one.kind == sim::programs::Evidence::Kind::kOperated && one.shown + one.times_of_error < one.tried;
+  });
+}
+
 struct Trial {
   std::uint64_t cost = 0;
   bool recurs = false;
@@ -114,7 +122,8 @@ class Checker {
         break;
       }
       trial.misses_trigger = MissesTrigger(*report);
-      // Only a trigger is worth the longest storm. A fix may remove its event, so that run counts even without it.
+      if (SkipsOperation(*report)) continue;
+      // A trigger is worth the longest storm too. A fix may remove its event, so that run counts even without it.
       if (is_extended ? !trial.doubt.empty() || !trial.misses_trigger : trial.doubt.empty() && !trial.misses_trigger)
         break;
     }
