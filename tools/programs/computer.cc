@@ -86,6 +86,7 @@ void Computer::BeginStep() {
   if (std::exchange(faults().wiped, false) && machine != nullptr) {
     NoteLoss("a wiped disk");
     WipeDisk();
+    BeginRejoining();
   } else if (is_killed && work_.installed) {
     machine->FailPower(sim::programs::Unsynced::kLost);
     WipeDisk();
@@ -158,6 +159,11 @@ void Computer::Terminate() {
   life_.terminated = true;
   console_.Remark("gets SIGTERM", now().time_since_epoch());
   behaviour_->Terminate();
+}
+
+// A wiped member may act as a cluster of its own. So the operator keeps the clients from it until it has joined.
+void Computer::Receive(std::uint32_t from, const sim::programs::Packet& packet) {
+  if (!work_.rejoined || from < cluster_.setup.plan.nodes) behaviour_->Receive(from, packet);
 }
 
 void Computer::Run() {

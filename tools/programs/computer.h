@@ -40,10 +40,11 @@ class Computer final : public Host {
   bool IsOutOfDate(sim::Physics& physics) const;
   // A behaviour that throws ends the run.
   void Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::FunctionRef<void()> handler);
-  // These four are for the handler.
+  // These five are for the handler.
   Behaviour& behaviour() { return *behaviour_; }
   void Start();
   void Terminate();
+  void Receive(std::uint32_t from, const sim::programs::Packet& packet);
   void Run();
 
   // Announces the failures and the restart that are still under review.
@@ -97,6 +98,7 @@ class Computer final : public Host {
     std::vector<core::Parameter> changes{};  // of its variables so far
     std::deque<Step> steps{};
     std::optional<std::size_t> installed{};  // commands of `setup`; unset: all of them
+    std::optional<std::size_t> rejoined{};   // likewise, of `join` after a wipe
     std::string operation{};                 // the name of the one in progress
     core::TrueTime step_began{};
     bool holds = false;         // the process may not start
@@ -130,6 +132,8 @@ class Computer final : public Host {
   // Takes all steps that are possible now.
   void Operate();
   bool Install();
+  void BeginRejoining();
+  bool Rejoin();
   bool RunCommand(const sim::programs::Command& command, core::Duration patience);
   bool StopForOperation();
   void Revise(const std::vector<core::Parameter>& changes);

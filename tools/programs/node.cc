@@ -49,7 +49,7 @@ void Node::Step(sim::MachineStep& step, Env& env, absl::FunctionRef<void()> hand
 void Node::Start(Env& env) { ComputerOf(env).Start(); }
 
 void Node::On(core::NodeId from, const Packet& packet, Env& env) {
-  ComputerOf(env).behaviour().Receive(core::Number(from), packet.content);
+  ComputerOf(env).Receive(core::Number(from), packet.content);
   ComputerOf(env).Run();
 }
 

@@ -4,6 +4,7 @@
 // 2. One running member after another gets its `bootstrap` or `join`. A later member's `setup` may depend on that.
 // 3. Then each must meet its condition, or else a client must get a write acknowledged. The storm begins.
 // 4. Operations take turns. One that stops its node is carried through, even after the storm.
+// 5. A wiped member gets its `join` again, and no client reaches it until then.
 //
 // A step that waits for another node polls, since only a node's own events may run it.
 #include <tuple>
@@ -165,10 +166,11 @@ void Computer::BeginInstallation() {
 }
 
 void Computer::Operate() {
-  if (!runs() || step_->power_fails || step_->restart_after || (!work_.installed && work_.steps.empty())) return;
+  if (!runs() || step_->power_fails || step_->restart_after) return;
+  if (!work_.installed && !work_.rejoined && work_.steps.empty()) return;
   const auto stimuli = [this] { return std::tuple(starts_, task_.attempts(), life_.terminated); };
   const auto before = stimuli();
-  while (Install() && !work_.steps.empty() && work_.steps.front()()) {
+  while (Install() && Rejoin() && !work_.steps.empty() && work_.steps.front()()) {
     work_.steps.pop_front();
     work_.step_began = now();
   }
@@ -189,6 +191,38 @@ bool Computer::Install() {
       plan.programs->attacks_first_start)
     BeginStorm();
   if (!work_.holds) StartProcess();
+  return true;
+}
+
+// A program's only node repeats its `bootstrap`. The first of several does not, since that could form a second cluster.
+void Computer::BeginRejoining() {
+  const sim::Plan& plan = cluster_.setup.plan;
+  if (!is_member() || HasEarlierRules(plan) || cluster_.joined < node_) return;
+  const auto group = std::ranges::find(plan.programs->groups, node_, &sim::programs::GroupPlan::first);
+  if (group != plan.programs->groups.end() && group->nodes > 1 && cluster_.joined > node_) {
+    if (!plan.programs->operators[node_ + 1].after_start.empty())
+      step_->cut_short =
+          "`join` was not repeated after the wipe of " + Name() + ", since the others join that node; wipe only those";
+    return;
+  }
+  if (work_.plan.after_start.empty()) return;
+  task_.GiveUp(*behaviour_->machine());
+  if (!work_.rejoined) ++cluster_.setup.open_operations;
+  work_.rejoined = 0;
+}
+
+bool Computer::Rejoin() {
+  if (!work_.rejoined || work_.holds) return true;  // an operation has stopped the program, and will start it
+  const sim::programs::ProgramsPlan& plan = *cluster_.setup.plan.programs;
+  for (; *work_.rejoined < work_.plan.after_start.size(); ++*work_.rejoined) {
+    if (!RunCommand(work_.plan.after_start[*work_.rejoined], plan.ready_timeout)) return false;
+  }
+  const bool is_formed = cluster_.joined == cluster_.setup.plan.nodes;  // or else readiness may need the later members
+  if (is_formed && !work_.plan.ready_command.empty() && !RunCommand(work_.plan.ready_command, plan.recovery_timeout))
+    return false;
+  work_.rejoined.reset();
+  --cluster_.setup.open_operations;
+  Log(acts::Operates{"admits the clients again"});
   return true;
 }
 

@@ -48,6 +48,7 @@ void Computer::Supervise(sim::programs::Exit exit) {
   // A member that is removed may end itself.
   if (work_.expects_exit && exit.signal == 0 && !console_.HasPanicked(now().time_since_epoch())) {
     work_.holds = true;
+    if (work_.rejoined) task_.GiveUp(*behaviour_->machine());  // the operation goes first
     return NoteEnd("an operation");
   }
   const std::string exits = WordsOf(acts::Exits{exit});
@@ -192,7 +193,7 @@ core::TrueTime Computer::WatchUntil(const sim::Physics& physics) const {
   const sim::Plan& plan = cluster_.setup.plan;
   const sim::Process& process = physics.processes[node_];
   if (process.frozen || restarts_.hopeless) return {};
-  if (work_.installed || !work_.steps.empty()) return core::TrueTime::max();
+  if (work_.installed || work_.rejoined || !work_.steps.empty()) return core::TrueTime::max();
   if (!process.up() || (step_ != nullptr && step_->restart_after)) return core::TrueTime::max();
   const core::TrueTime calm{plan.storm + kShortestWatch};
   return std::max(calm, life_.began + (restarts_.unsteady ? ProbationOf(plan) : kShortestWatch));
