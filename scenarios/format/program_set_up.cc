@@ -55,4 +55,17 @@ void ReadSetUp(const Scenario& scenario, FieldReader& reader, sim::programs::Pro
   to.ready_by_write = has_any && !to.attacks_first_start && !has_condition && scenario.workload().has_client();
 }
 
+void CheckReadyOfTest(const Scenario& scenario, FieldReader& reader) {
+  const auto& programs = scenario.cluster().programs();
+  const bool waits = std::ranges::any_of(programs, [](const Program& program) {
+    return !program.ready().command().empty() || !program.ready().logged().empty() ||
+           program.bootstrap_size() + program.join_size() > 0;
+  });
+  for (int i = 0; i < programs.size() && !waits; ++i) {
+    if (programs[i].has_ready())
+      reader.Problem(ProgramField(i) + ".ready",
+                     "with a test, no client tries a write; want ready.command or ready.logged");
+  }
+}
+
 }  // namespace scenarios

@@ -12,4 +12,7 @@ bool HasSetUp(const faultline::scenarios::Program& program);
 
 void ReadSetUp(const Scenario& scenario, FieldReader& reader, sim::programs::ProgramsPlan& to);
 
+// With a test, no client tries a write. So a block `ready` needs something else to wait for.
+void CheckReadyOfTest(const Scenario& scenario, FieldReader& reader);
+
 }  // namespace scenarios

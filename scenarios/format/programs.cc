@@ -342,6 +342,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   const Trust trust = is_bounded ? AdmitPrograms(scenario, origin, reader, to.copied) : Trust::kRefused;
   if (trust == Trust::kRefused) return;
   ReadSetUp(scenario, reader, *plan);
+  if (plan->has_test && origin.kernel_edition == 0) CheckReadyOfTest(scenario, reader);  // a seed file stays valid
   ReadMachines(scenario, to.plan, reader, *plan);
   ReadThreads(cluster, reader, *plan);
   ReadKernel(scenario, origin.kernel_edition, reader, *plan);

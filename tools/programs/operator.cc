@@ -26,7 +26,12 @@ void Computer::PlanSetUp() {
   const sim::programs::ProgramsPlan& plan = *cluster_.setup.plan.programs;
   const std::uint32_t members = cluster_.setup.plan.nodes;
   const auto add = [this](Work::Step step) { work_.steps.push_back(std::move(step)); };
-  if (node_ == members && plan.has_test && plan.awaits_ready) {
+  // A test relies on the set-up, so it waits even if the faults do not.
+  const bool only_test_waits = plan.attacks_first_start && plan.has_test && !HasEarlierRules(cluster_.setup.plan);
+  if (node_ == members && only_test_waits) {
+    work_.holds = true;
+    add([this, members] { return cluster_.ready == members && (StartProcess(), true); });
+  } else if (node_ == members && plan.has_test && plan.awaits_ready) {
     work_.holds = true;
     add([this] { return !step_->engine.awaits_storm() && (StartProcess(), true); });
   } else if (node_ == members && plan.ready_by_write) {
@@ -50,7 +55,7 @@ void Computer::PlanSetUp() {
   for (const sim::programs::Command& command : work_.plan.after_start)
     add([this, command, &plan] { return RunCommand(command, plan.ready_timeout); });
   add([this] { return ++cluster_.joined > 0; });
-  if (plan.attacks_first_start) return;
+  if (plan.attacks_first_start && !only_test_waits) return;
   add([this, members] { return cluster_.joined == members; });
   if (!work_.plan.ready_command.empty())
     add([this, &plan] { return RunCommand(work_.plan.ready_command, plan.recovery_timeout); });
@@ -59,7 +64,7 @@ void Computer::PlanSetUp() {
       CheckReadyTimeout([this] { return "it has not logged '" + work_.plan.ready_line + "'" + LastOutput(); });
       return false;
     }
-    if (++cluster_.ready == members && !plan.ready_by_write) BeginStorm();
+    if (++cluster_.ready == members && !plan.ready_by_write && !plan.attacks_first_start) BeginStorm();
     return true;
   });
 }
