@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -22,6 +23,15 @@ namespace tools::programs {
 // The scenario or one of its scripts is wrong, so the run has no verdict. The text follows the node's name.
 struct Misconfigured : std::runtime_error {
   using std::runtime_error::runtime_error;
+};
+
+// The circumstances in which a process has ended.
+struct Ending {
+  sim::programs::Exit exit{};
+  LogExcerpt log{};
+  bool is_before_faults = false;               // none has had an effect
+  std::optional<core::TrueTime> first_sent{};  // its node's first packet
+  std::set<std::uint32_t> own_faults{};        // as in sim::FaultWindow::fault; see IsOwnFault
 };
 
 class Host : public sim::programs::Hardware {
@@ -87,10 +97,9 @@ class Behaviour {
   virtual bool TakeOutput(std::string_view /*bytes*/) { return false; }
   // For a client before the storm. It tries writes until one is acknowledged, and until then returns the last error.
   virtual std::optional<std::string> TryFirstWrite() { return std::nullopt; }
-  // True: the end of the process is a result, which it has judged. `log` is the end of its output.
-  virtual bool JudgeExit(sim::programs::Exit /*exit*/, const LogExcerpt& /*log*/, bool /*is_before_faults*/) {
-    return false;
-  }
+  // True: the end of the process is a result, which it has judged.
+  virtual bool JudgeExit(const Ending& /*ending*/) { return false; }
+  virtual void OnLogged(const std::string& /*line*/) {}
 };
 
 }  // namespace tools::programs

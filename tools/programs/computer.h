@@ -155,6 +155,7 @@ class Computer final : public Host {
 
   // --- supervision.cc ---
   void Supervise(sim::programs::Exit exit);
+  [[nodiscard]] Ending EndingOf(sim::programs::Exit exit) const;
   // Whether a process that dies of this signal has a bug, although SIGTERM or a fault of the disk justifies its end.
   [[nodiscard]] bool IsInexcusable(int signal) const;
   void ReportInexcusable(sim::programs::Exit exit);
@@ -227,6 +228,7 @@ class Computer final : public Host {
   AssertionReader assertions_;
   std::uint64_t starts_ = 0;
   std::uint64_t calls_ = 0;
+  std::optional<core::TrueTime> first_sent_;
   std::optional<CrashedProcess> crashed_process_;
   bool has_run_ = false;               // a process of it has lived for some time
   std::uint64_t earlier_effects_ = 0;  // of all faults, before that process began

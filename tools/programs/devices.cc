@@ -20,6 +20,7 @@ void Computer::Send(std::uint32_t node, sim::programs::Packet packet) {
   if (step_ == nullptr || !faults().powered || step_->power_fails) return;
   if (cluster_.capture != nullptr && cluster_.capture->packet)
     cluster_.capture->packet(kFirstDate + now().time_since_epoch(), packet);
+  if (!first_sent_) first_sent_ = now();
   Post(node, Packet{std::move(packet)});
 }
 
@@ -129,6 +130,7 @@ void Computer::LogEnd(const Act& act) {
   if (is_member()) cluster_.setup.promises().NoteStop(stop, now());
   console_.Flush(now().time_since_epoch(), [this](const std::string& line) {
     output_.OnLine(2, line, now().time_since_epoch());
+    behaviour_->OnLogged(line);
     Record([&] { return acts::Logs{line}; });
   });
   Log(act);

@@ -43,8 +43,7 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const bool on_probation = std::exchange(life_.on_probation, false);
   if (life_.terminated || !life_.excuse.empty()) ReportInexcusable(exit);
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
-  const bool has_faults = plan.windows ? !plan.windows->empty() : !plan.faults.empty();
-  if (behaviour_->JudgeExit(exit, console_.LastLines(kQuotedLines), has_faults && Effects() == 0)) return;
+  if (behaviour_->JudgeExit(EndingOf(exit))) return;
   // A member that is removed may end itself.
   if (work_.expects_exit && exit.signal == 0 && !console_.HasPanicked(now().time_since_epoch())) {
     work_.holds = true;
@@ -74,6 +73,14 @@ void Computer::Supervise(sim::programs::Exit exit) {
                   {.exit_status = StatusOf(exit)}};
   if (on_probation) return FailProbation(std::move(failure));
   Announce(facts::LibraryFailed{Describe(std::move(failure))});
+}
+
+Ending Computer::EndingOf(sim::programs::Exit exit) const {
+  Ending ending{exit, console_.LastLines(kQuotedLines), Effects() == 0, first_sent_};
+  for (const sim::ActiveFault& fault : *step_->windows) {
+    if (IsOwnFault(cluster_.setup.plan, fault.place)) ending.own_faults.insert(fault.window.fault);
+  }
+  return ending;
 }
 
 // No program wants a bad address or a division by zero. But abort(3) is the usual way to refuse a bad disk. A trap

@@ -1,0 +1,35 @@
+// FailedTests: finds the names of the failed tests in the output of a test runner.
+//
+// A runner ends with the same line, such as "FAILED (failures=1)", whichever test has failed. So only the names tell a
+// new failure from a known one. They keep their digits, since test_1 and test_2 are different tests.
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include "tools/programs/log_lines.h"
+
+namespace tools::programs {
+
+class FailedTests {
+ public:
+  // `printed` is a line as the console keeps it.
+  void Read(std::string_view printed);
+
+  // Sorted, with commas. A fingerprint stands for the end of a long list. Empty: no known runner has named a test.
+  [[nodiscard]] std::string Names() const;
+  // The names, or else the shape of the line that says why the test failed. `log` is the end of the output.
+  [[nodiscard]] std::string Signature(const LogExcerpt& log) const;
+
+ private:
+  std::set<std::string> names_;
+  std::size_t form_ = SIZE_MAX;  // of those names; a runner may print each name in several forms
+  std::string heading_;          // the last line that was not indented
+  std::string complaint_;        // the last line that tells of a failure; neither of these two is a closing line
+  std::string last_line_;
+};
+
+}  // namespace tools::programs
