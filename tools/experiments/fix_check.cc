@@ -8,8 +8,8 @@
 
 #include "invariants/traits.h"
 #include "sim/programs/plan.h"
-#include "sim/promise_counts.h"
 #include "sim/programs/report.h"
+#include "sim/promise_counts.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
