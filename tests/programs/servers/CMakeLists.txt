@@ -14,6 +14,7 @@ function(faultline_server_scripts)
   endforeach()
 endfunction()
 faultline_server_scripts(maelstrom pcap workloads)
+add_test(NAME server.postgres_errors COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/postgres_errors.py)
 
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
