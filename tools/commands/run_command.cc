@@ -484,7 +484,7 @@ std::string RunSession::Hint() const {
       std::find_if(kept_->monitors.begin(), kept_->monitors.end(),
                    [](const sim::MonitorReport& monitor) { return monitor.outcome == sim::Outcome::kHolds; });
   if (std::ranges::any_of(kept_->notes, &sim::Note::is_on_fault)) return "";  // the note has the better advice
-  if (!plan_.holds.empty() || judged == kept_->monitors.end()) return "";
+  if (IsUntested(*kept_) || !plan_.holds.empty() || judged == kept_->monitors.end()) return "";
   return "expect        an invariant that checked nothing is inconclusive: add faults that exercise it,\n"
          "              or name the invariants that must hold, as in\n"
          "              `expect { holds: \"" +

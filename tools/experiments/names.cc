@@ -68,6 +68,12 @@ std::string WithWordsNamed(std::string_view text, char label, absl::FunctionRef<
   return named;
 }
 
+// A tier that is called "t1" must not be spelled as a ballot.
+bool HasTierNamedLikeATerm(const sim::Plan& plan) {
+  return std::ranges::any_of(plan.tiers,
+                             [](const sim::TierPlan& tier) { return NumberInWord(tier.name, 't').has_value(); });
+}
+
 // Stops the run when the span is emitted.
 struct EmissionFinder {
   core::Fingerprint content;
@@ -151,7 +157,8 @@ std::vector<core::NodeId> NodesOf(const sim::Violation& violation) {
 }
 
 BallotNames::BallotNames(const Experiment& experiment)
-    : nodes_(experiment.protocol->origin == Origin::kShipped && experiment.protocol->name == "multi_paxos"
+    : nodes_(experiment.protocol->origin == Origin::kShipped && experiment.protocol->name == "multi_paxos" &&
+                     !HasTierNamedLikeATerm(experiment.scenario.plan)
                  ? experiment.scenario.plan.nodes
                  : 0) {}
 
