@@ -328,7 +328,6 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   if (!report.programs) return file;
   *file.mutable_platform() = PlatformOf(scenario, report);
   // A replay would take a swarm's idle, late or skipped faults for typed ones, and call the run inconclusive.
-  const sim::Plan& plan = scenario.plan;
   const bool must_all_count =
       plan.programs->has_test ||
       std::ranges::any_of(plan.programs->operators, [](const auto& one) { return !one.operations.empty(); });

@@ -101,6 +101,9 @@ std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   std::vector<std::string> notes;
   for (const auto& [name, summary, counts, requests, incidents] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
+    if (summary.untested > 0)
+      notes.push_back(absl::StrCat("column ", name, ": the faults tested no promise in ", summary.untested, " of ",
+                                   Count(summary.runs, "run")));
     if (summary.unfinished == 0) continue;
     notes.push_back(absl::StrCat("column ", name, ": ", summary.unfinished, " of ", Count(summary.runs, "run"),
                                  " inconclusive: ", summary.why_unfinished));
@@ -157,7 +160,9 @@ int SweepCommand(const SweepOptions& options) {
     std::fprintf(stderr, "interrupted after %zu of %zu configurations\n", columns.size(), points->size());
     return InterruptCode();
   }
-  const auto is_unfinished = [](const SweepColumn& column) { return column.summary.unfinished > 0; };
+  const auto is_unfinished = [](const SweepColumn& column) {
+    return column.summary.unfinished > 0 || (column.summary.untested > 0 && column.summary.tested == 0);
+  };
   return std::ranges::any_of(columns, is_unfinished) ? kInconclusive : kAsExpected;
 }
 

@@ -142,6 +142,7 @@ TEST_F(PromiseCommands, UntestedRunsFailOnlyIfNoRunIsTested) {
   EXPECT_THAT(Exits(0, "run sometimes.txtpb --allow-programs --seeds 1..8"), HasSubstr("untested"));
   EXPECT_THAT(Exits(2, "fuzz never.txtpb --allow-programs --runs 2 --corpus never"), HasSubstr("untested    2 runs"));
   EXPECT_THAT(Exits(0, "fuzz sometimes.txtpb --allow-programs --runs 8 --corpus sometimes"), HasSubstr("untested"));
+  Exits(2, "sweep never.txtpb --allow-programs --vary workload.keys=1,2 --seeds 1..1");
   Exits(2, "merge never --allow-programs");
   Exits(0, "merge sometimes --allow-programs");
 }
@@ -237,9 +238,6 @@ TEST(Promises, AServerThatForgetsNeverPassesAndItsTwinIsNeverBlamed) {
     // A fault that waits for a storage operation may meet none.
     EXPECT_FALSE(forgetful.as_expected && forgetful.programs->nodes.front().starts > 1);
     found += forgetful.violation ? 1 : 0;
-    if (getenv("SAY") && !(twin.as_expected && forgetful.violation))
-      std::cout << one.model << " " << one.habits << " " << one.workload << one.program << "|"
-                << Verdict(twin).substr(0, 90) << "|" << Verdict(forgetful).substr(0, 90) << "\n";
   }
   // In the other cases, mostly, the crash comes during a slow start.
   EXPECT_GT(held, choices.size() * 2 / 3);
