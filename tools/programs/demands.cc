@@ -44,8 +44,8 @@ Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
       .withstands_cuts = HasWorkload(*report.programs) && plan.nodes > 1,
       .judges_effects = true,
       .needs_effect = !plan.pooled && (plan.typed_faults > 0 || std::ranges::none_of(plan.faults, is_aimed))};
-  demands.may_await_ready =
-      report.requests && plan.programs && !plan.programs->awaits_ready && plan.programs->maelstrom.empty();
+  demands.may_await_ready = report.requests && plan.programs && !plan.programs->awaits_ready &&
+                            !plan.programs->attacks_first_start && plan.programs->maelstrom.empty();
   for (const sim::programs::Evidence& evidence : report.programs->evidence) {
     if (evidence.kind == sim::programs::Evidence::Kind::kUntested)
       demands.missing.push_back({.text = evidence.commonest_error, .untested = true});

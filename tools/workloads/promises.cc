@@ -19,6 +19,8 @@ constexpr std::size_t kMostAtWindows = 48;  // the latest change when a fault be
 constexpr std::size_t kMostAtStops = 200;   // the latest change when a process ends
 constexpr std::size_t kLatestFew = 3;
 
+constexpr std::array kStopNames{"", "the shutdown", "the crash", "the power failure"};
+
 template <class Call, class Visit>
 void ForEachKey(Call& call, const Visit& visit) {
   if (!call.has_steps()) visit(call.function, call.key);
@@ -60,8 +62,11 @@ void Promises::NoteFaults(const sim::RequestDraw& draw) {
   if (std::exchange(fault_changes_, draw.fault_changes) != draw.fault_changes) KeepLatest(kMostAtWindows);
 }
 
-void Promises::NoteStop(Stop stop, core::TrueTime now) {
-  if (stop != Stop::kNone) stops_[stop].push_back(now.time_since_epoch());
+void Promises::NoteStop(const std::string& program, Stop stop, core::TrueTime now) {
+  if (stop != Stop::kNone) {
+    stops_[stop].push_back(now.time_since_epoch());
+    if (stop >= harshest_stops_[program].first) harshest_stops_[program] = {stop, now.time_since_epoch()};
+  }
   for (std::size_t age = 1; age <= std::min(kLatestFew, latest_.size()); ++age)
     Keep(latest_[latest_.size() - age], kMostInPlenty);
   KeepLatest(kMostAtStops);
@@ -118,7 +123,6 @@ void Promises::NoteAcknowledged(const core::ClientCall& call, core::NodeId serve
 
 // The latest comes first. A fault that stops no process, such as a partition, also tests the changes during it.
 std::vector<Promises::Fault> Promises::HarshestFaults(const sim::Report& report) const {
-  constexpr std::array kStopNames{"", "the shutdown", "the crash", "the power failure"};
   std::vector<Fault> faults;
   if (!stops_.empty()) {
     const auto& [stop, times] = *stops_.rbegin();
@@ -132,8 +136,30 @@ std::vector<Promises::Fault> Promises::HarshestFaults(const sim::Report& report)
   return faults;
 }
 
+// A change must precede the last of each program's harshest stops, and the end of each operation's last window.
+std::vector<Promises::Fault> Promises::LastChances(const sim::Report& report) const {
+  std::map<std::string, core::Duration> operations;
+  for (const sim::FaultWindow& window : report.windows) {
+    const sim::FaultTraits& traits = sim::TraitsOf(window.kind);
+    if (!traits.needs_programs || traits.stop != Stop::kNone || window.params.empty()) continue;
+    core::Duration& end = operations[window.params.front().value];
+    end = std::max(end, window.end);
+  }
+  std::vector<Fault> faults;
+  faults.reserve(harshest_stops_.size() + operations.size());
+  for (const auto& [program, stop] : harshest_stops_)
+    faults.push_back({kStopNames[static_cast<std::size_t>(stop.first)], stop.second, stop.second});
+  for (const auto& [name, end] : operations) faults.push_back({"the operation " + name, end, end});
+  return faults;
+}
+
 void Promises::AddTo(sim::Report& report, absl::FunctionRef<std::uint64_t(const FaultTimes&)> count_kept) const {
   if (!are_tested_ || report.violation || !report.cut_short.empty()) return;
+  for (const auto& [name, begin, end] : LastChances(report)) {
+    if (CountUntil(acknowledged_, end) > 0) continue;
+    report.promises = std::make_shared<sim::PromiseCounts>(sim::PromiseCounts{name, end, CountUntil(tried_, end)});
+    return;
+  }
   for (const auto& [name, begin, end] : HarshestFaults(report)) {
     const std::uint64_t acknowledged = CountUntil(acknowledged_, end);
     const std::uint64_t kept =

@@ -69,7 +69,10 @@ class WorkloadDriver::State {
   void Begin(core::RequestId id, const core::ClientCall& call) {
     const std::uint32_t client = core::Number(id.client);
     generator_->Send(client, call);
-    for (core::ClientCall& implied : generator_->TakeImplied(client)) Record({id, std::move(implied)});
+    for (core::ClientCall& implied : generator_->TakeImplied(client)) {
+      if (plan_.workload.lease == core::Duration{})
+        Record({id, std::move(implied)});  // a stated lease outlasts a session
+    }
     Record(open_[id.client] = {id, call, options_.owes_writes && latest_ && latest_->id == id && latest_->is_final});
     promises_.NoteTried(call, seats_->now());
   }
@@ -133,7 +136,7 @@ class WorkloadDriver::State {
     }
     // The supervisor of a program tells how its process has ended.
     [[nodiscard]] invariants::Ruling On(core::NodeId /*node*/, const facts::Crashed& /*f*/) const {
-      if (!state->plan_.programs) state->promises_.NoteStop(Promises::Stop::kKill, state->seats_->now());
+      if (!state->plan_.programs) state->promises_.NoteStop("", Promises::Stop::kKill, state->seats_->now());
       return invariants::Ruling::Noted();
     }
     static core::Fingerprint fingerprint() { return {}; }

@@ -77,6 +77,16 @@ TEST(Promises, ACrashBeforeTheFirstWriteTestsNothing) {
   EXPECT_EQ(one.Run().outcome, sim::Outcome::kViolated);
 }
 
+TEST(Promises, ALaterCrashCoversNeitherAnotherProgramNorAnOperation) {
+  const std::string late = "at: '1300ms' lasts: '100ms'";
+  Case one{.habits = "forgets warms_up", .program = "} programs { nodes: 1 command: 'sleep 99'"};
+  one.faults = Fault("crash", "targets: 'n0'", "at: '500ms' lasts: '100ms'") + Fault("crash", "targets: 'n1'", late);
+  EXPECT_THAT(Verdict(one.Run()), HasSubstr("before the power failure at 0.5"));
+  one = {.habits = "warms_up", .program = "operations { name: 'upgrade' stops: true begin: 'rm log' }"};
+  one.faults = Fault("operation", Param("name", "upgrade"), "at: '200ms' lasts: '100ms'") + Fault("crash", "", late);
+  EXPECT_THAT(Verdict(one.Run()), HasSubstr("before the operation upgrade"));
+}
+
 TEST(Promises, TheFinalCallsTryTheUsedLocks) {
   for (std::uint64_t seed = 1; seed <= 4; ++seed) {
     const Case one{.model = "lock",
