@@ -57,8 +57,8 @@ Finding FindOverlap(const History& history, bool has_tokens) {
 
 struct Grant {
   const Operation* acquire = nullptr;
-  std::int64_t given_up = consistency::kNever;  // when its holder called the first release that was not refused
-  const Operation* release = nullptr;           // that succeeded
+  const Operation* given_up = nullptr;  // its first release that was not refused
+  const Operation* release = nullptr;   // that succeeded
 };
 
 // Returns the grants of each key, in the order of their acknowledgements.
@@ -73,7 +73,7 @@ std::map<std::uint32_t, std::vector<Grant>> GrantsOf(const History& history) {
     const auto own = std::find_if(grants.rbegin(), grants.rend(),
                                   [&](const Grant& grant) { return grant.acquire->result == operation.argument; });
     if (own == grants.rend() || operation.outcome == Outcome::kRefused) continue;
-    own->given_up = std::min(own->given_up, operation.called);
+    if (own->given_up == nullptr) own->given_up = &operation;
     if (operation.outcome == Outcome::kOk) own->release = &operation;
   }
   for (auto& [key, grants] : keys)
@@ -81,17 +81,38 @@ std::map<std::uint32_t, std::vector<Grant>> GrantsOf(const History& history) {
   return keys;
 }
 
-// Finds two grants within this time, of which the first was not given up.
+std::string RoundedUp(core::Duration time) {
+  return core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(time));
+}
+
+// Finds two grants within this time, of which the first was not given up. A lock without a stated lease may have ended
+// with its session, which its holder learns only when the release gets no answer.
 Finding FindTakeover(const History& history, core::Duration within) {
   for (const auto& [key, grants] : GrantsOf(history)) {
     for (std::size_t place = 1; place < grants.size(); ++place) {
       const Operation &first = *grants[place - 1].acquire, &second = *grants[place].acquire;
       const core::Duration age{second.returned_ns - std::min(first.called_ns, second.called_ns)};
-      if (grants[place - 1].given_up <= second.returned || age >= within) continue;
+      const Operation* const release = grants[place - 1].given_up;
+      const bool has_ended = release != nullptr && (!Precedes(second, *release) ||
+                                                    (history.lease_ns == 0 && release->outcome == Outcome::kUnknown));
+      if (has_ended || age >= within) continue;
       return Found(history, {&first, &second},
-                   Words("a held lock is granted again within ",
-                         core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(age)), ": ",
-                         Name(history, first), ", and ", Name(history, second)));
+                   Words("a held lock is granted again within ", RoundedUp(age), ": ", Name(history, first), ", and ",
+                         Name(history, second)));
+    }
+  }
+  return std::nullopt;
+}
+
+Finding FindEarlyEnd(const History& history) {
+  for (const auto& [key, grants] : GrantsOf(history)) {
+    for (const auto& [acquire, given_up, release] : grants) {
+      if (given_up == nullptr || given_up->outcome != Outcome::kFailed) continue;
+      const core::Duration age{given_up->returned_ns - acquire->called_ns};
+      if (age.count() >= history.lease_ns) continue;
+      return Found(history, {acquire, given_up},
+                   Words("a lock is lost within ", RoundedUp(age), ": ", Name(history, *acquire), ", but ",
+                         Name(history, *given_up)));
     }
   }
   return std::nullopt;
@@ -102,6 +123,7 @@ consistency::Judgement CheckLeases(const History& history) {
   constexpr core::Duration kShortestUsualLease = std::chrono::seconds(1);
   const core::Duration lease{history.lease_ns};
   Finding takeover = FindTakeover(history, lease.count() > 0 ? lease : kShortestUsualLease);
+  if (!takeover && lease.count() > 0) takeover = FindEarlyEnd(history);
   if (!takeover) return JudgementOf(history, std::nullopt);
   if (lease.count() == 0) {
     consistency::Judgement doubt;
@@ -109,7 +131,7 @@ consistency::Judgement CheckLeases(const History& history) {
     return doubt;
   }
   takeover->sentences.push_back("its lease lasts " + core::FormatDuration(lease));
-  takeover->anomaly = "early takeover";
+  takeover->anomaly = "short lease";
   return JudgementOf(history, std::move(takeover));
 }
 
@@ -132,6 +154,17 @@ bool HasRestartedTokens(const History& history, const FaultTimes& fault) {
   return false;
 }
 
+// A server need not store its leases if it grants none until they have ended (Gray & Cheriton, "Leases", §2).
+bool HasWaitedOutLeases(const History& history, const FaultTimes& fault) {
+  std::int64_t last = -1, next = consistency::kNever;
+  for (const Operation& acquire : history.operations) {
+    if (acquire.function != consistency::Function::kAcquire || acquire.outcome != Outcome::kOk) continue;
+    if (fault.Follows(acquire)) last = acquire.called_ns;
+    if (acquire.called_ns > fault.end) next = std::min(next, acquire.returned_ns);
+  }
+  return history.lease_ns > 0 && last >= 0 && next != consistency::kNever && next - last >= history.lease_ns;
+}
+
 // A grant has outlasted the fault if its release then succeeds, or if the next token of its key is higher.
 template <bool kHasTokens>
 std::uint64_t CountKept(const History& history, const FaultTimes& fault) {
@@ -144,7 +177,7 @@ std::uint64_t CountKept(const History& history, const FaultTimes& fault) {
       if (is_released || (is_continued && !fault.Follows(*grants[place + 1].acquire))) ++kept;
     }
   }
-  return kept;
+  return kept == 0 && HasWaitedOutLeases(history, fault) ? 1 : kept;
 }
 
 // The holder with the token `token` releases the lock after a second one has got it.

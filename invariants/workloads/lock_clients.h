@@ -5,7 +5,8 @@
 //
 // 1. A client that has got a lock releases it by its next call, or else abandons it. It releases no other's lock.
 // 2. After an unknown outcome, a client never acquires that key again. It may stay held for good, so the load moves on.
-// 3. An abandoned lock may end at any time. The history says so by a release with an unknown outcome.
+// 3. An abandoned lock may end at any time, unless its lease is stated.
+//    The history says so by a release with an unknown outcome.
 //
 // In a run with faults, client 0 abandons its first lock, and the final calls release it to see whether it has lasted.
 // A key that the load has left gets one more acquire, whose token must exceed those from before the fault.

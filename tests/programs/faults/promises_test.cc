@@ -109,6 +109,13 @@ TEST(Promises, ALeaseHasALength) {
   EXPECT_THAT(Trial{.sets = {"workload.lease=2s"}}.Error(), HasSubstr("only locks"));
 }
 
+TEST(Promises, OnlyALeaseThatHasEndedMayBeForgotten) {
+  Case one{"mutex", "forgets", "consistency: 'lease' lease: '30s'"};
+  for (one.seed = 1; one.seed <= 3; ++one.seed) EXPECT_THAT(Verdict(one.Run()), StartsWith("lock-exclusion"));
+  one.workload = "consistency: 'lease' lease: '250ms'";  // the server is down for longer
+  EXPECT_EQ(Verdict(one.Run()), "holds");
+}
+
 TEST(Promises, ADenialNeedsALowBalance) {
   EXPECT_THAT(Verdict(Case{.model = "bank", .habits = "denies", .faults = ""}.Run()),
               testing::ContainsRegex("^bank-total: .* is denied, but account"));
