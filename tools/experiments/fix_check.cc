@@ -64,6 +64,7 @@ core::Duration DelayOf(std::uint64_t seed) {
 // Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop.
 std::string WhyUntested(const sim::Report& report, const std::string& monitor) {
   if (report.violation) return "a violation ended the run";
+  if (!report.cut_short.empty()) return report.cut_short;
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (shortfall.monitor.empty() && !shortfall.untested) return shortfall.text;
   }

@@ -117,8 +117,11 @@ std::string WhyNoPromiseWasTested(const sim::PromiseCounts& counts, const progra
 }
 
 std::vector<sim::Shortfall> ShortfallsOf(const sim::Plan& plan, const sim::Report& report) {
-  if (!report.cut_short.empty()) return {{"", report.cut_short, true}};
   const programs::Demands demands = programs::DemandsOf(plan, report);
+  if (!report.cut_short.empty()) {
+    const bool untested = std::ranges::count(demands.missing, report.cut_short, &programs::Demands::Missing::text) > 0;
+    return {{"", report.cut_short, !untested, {}, untested}};
+  }
   std::vector<sim::Shortfall> shortfalls;
   for (const sim::MonitorReport& monitor : report.monitors) {
     if (auto shortfall = FallsShort(plan, report, demands, monitor)) shortfalls.push_back(*std::move(shortfall));

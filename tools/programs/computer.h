@@ -257,6 +257,7 @@ struct Cluster {
   core::Duration storm_began{};
   bool lost_unsynced = false;  // a power failure has met a change that was not durable
   bool has_written = false;    // see ProgramsReport
+  std::string untested{};      // why the operator has ended the run
   std::string unsupported{};
   absl::Status error{};
   Moments moments{};

@@ -90,7 +90,12 @@ Cause CauseOf(std::string_view line) {
              : Cause::kNone;
 }
 
+// Python indents the lines before a syntax error.
 bool IsErrorMessage(std::string_view line) {
+  if (line.starts_with("  File \"")) return true;
+  if (HasAny(" " + LowerCase(line),
+             {" 0 fail", " 0 error", " no error", "failed=0", "failed: 0", "errors=0", "errors: 0"}))
+    return false;
   return SeverityOf(line) != Severity::kNone ||
          HasAny(LowerCase(line), {"not found", "no such ", "no module ", "denied", "not permitted", "usage:", "cannot ",
                                   "can't ", "could not ", "unable to ", "failed", "refused", "invalid ", "illegal ",

@@ -206,7 +206,7 @@ void Computer::BeginRejoining() {
   const auto group = std::ranges::find(plan.programs->groups, node_, &sim::programs::GroupPlan::first);
   if (group != plan.programs->groups.end() && group->nodes > 1 && cluster_.joined > node_) {
     if (!plan.programs->operators[node_ + 1].after_start.empty())
-      step_->cut_short =
+      step_->cut_short = cluster_.untested =
           "`join` was not repeated after the wipe of " + Name() + ", since the others join that node; wipe only those";
     return;
   }

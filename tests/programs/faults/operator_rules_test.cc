@@ -124,6 +124,7 @@ TEST(Rejoining, NoClientReachesAWipedMemberBeforeIt) {
   const sim::Report of_first = RunScenario(scenario + Fault("wipe", "targets: 'n0'"));
   EXPECT_EQ(of_first.outcome, Outcome::kInconclusive);
   EXPECT_THAT(of_first.cut_short, HasSubstr("`join` was not repeated"));
+  EXPECT_TRUE(of_first.shortfalls.front().untested) << "a campaign goes on";
 }
 
 sim::Report RunScript(const std::string& script, const std::string& faults) {
@@ -175,7 +176,8 @@ TEST(OutputEvidence, AnErrorMessageIsNone) {
   const std::string crash = Fault("crash", "targets: 'n0'", "at: '0s' lasts: '1s'");
   for (const char* script : {"./missing | cat", "./missing 2>&1; sleep 99", "ls --typo; sleep 99", "echo kaputt >&2"})
     EXPECT_EQ(RunScript(script, crash).outcome, Outcome::kInconclusive) << script;
-  for (const char* script : {"echo up >&2; sleep 99", "./missing; echo up; sleep 99"})
+  for (const char* script :
+       {"echo up >&2; sleep 99", "./missing; echo up; sleep 99", "echo 5 passed, 0 failed; sleep 99"})
     EXPECT_EQ(RunScript(script, crash).outcome, Outcome::kHolds) << script;
 }
 

@@ -50,8 +50,14 @@ TEST_F(TestAsWorkload, MustMeetTheScenariosOwnFaults) {
   EXPECT_THAT(RunAndReplay(0), HasSubstr("test: passed"));
 }
 
+TEST_F(TestAsWorkload, NeedsAnAnswerAfterTheFault) {
+  Describe("ask; sleep 2", Fault("crash", "", "at: '2s' lasts: '100ms'"));
+  EXPECT_THAT(RunAndReplay(2), HasSubstr("no server answered the test after the fault crash"));
+}
+
 TEST_F(TestAsWorkload, NeedNotMeetAllFaultsOfASwarm) {
-  Describe("ask; sleep 2", "swarm {}" + Fault("crash", "", "at: '1s' lasts: '100ms'"), "ready { logged: 'ready' }");
+  Describe("ask; sleep 2; ask", "swarm {}" + Fault("crash", "", "at: '1s' lasts: '100ms'"),
+           "ready { logged: 'ready' }");
   for (const char* seed : {"--seed 1", "--seed 2", "--seed 3"})
     EXPECT_THAT(RunAndReplay(0, seed), HasSubstr("test: passed"));
 }

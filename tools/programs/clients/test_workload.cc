@@ -1,7 +1,8 @@
 // A test program as the workload. It runs once, on a machine of its own, and its exit status is an assertion.
 //
-// A test that passes is evidence only of the faults between a server's first answer and the test's end.
+// A test that passes is evidence only of the faults between a server's first answer and the last one.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -26,6 +27,7 @@ struct PassedTest {
   core::TrueTime first_heard{};
   core::TrueTime ended{};
   Ending ending{};
+  std::map<core::NodeId, core::TrueTime> last_heard{};
 };
 
 class TestProgram final : public Program {
@@ -35,6 +37,7 @@ class TestProgram final : public Program {
 
   void Receive(std::uint32_t from, const sim::programs::Packet& packet) override {
     if (!first_heard_ && !packet.bytes.empty() && from < setup_.plan.nodes) first_heard_ = host().now();
+    if (!packet.bytes.empty() && from < setup_.plan.nodes) last_heard_[core::NodeId{from}] = host().now();
     has_connected_ = has_connected_ || packet.kind == sim::programs::Packet::Kind::kSynAck;
     Program::Receive(from, packet);
   }
@@ -55,7 +58,7 @@ class TestProgram final : public Program {
         setup_.evidence.Failed(kTheTest, kPassedTooEarly);
       } else {
         setup_.evidence.Acknowledged(kTheTest);
-        passed_ = {*first_heard_, host().now(), ending};
+        passed_ = {*first_heard_, host().now(), ending, last_heard_};
       }
     }
     return true;
@@ -86,6 +89,7 @@ class TestProgram final : public Program {
   std::optional<PassedTest>& passed_;
   FailedTests failed_;
   std::optional<core::TrueTime> first_heard_;
+  std::map<core::NodeId, core::TrueTime> last_heard_;
   bool has_connected_ = false;
 };
 
@@ -124,12 +128,26 @@ struct TestTiming {
     };
     if (std::ranges::any_of(windows, is_own_stop))
       std::erase_if(windows, [this](const sim::FaultWindow& window) { return !StopsAProgram(window, plan); });
-    if (windows.empty() || plan.programs->attacks_first_start ||
-        std::ranges::any_of(windows, [this](const sim::FaultWindow& window) { return Meets(window); }))
-      return "";
+    if (windows.empty() || plan.programs->attacks_first_start) return "";
+    std::string unanswered;
+    for (const sim::FaultWindow& window : windows) {
+      if (!Meets(window)) continue;
+      if (IsAnsweredAfter(window)) return "";
+      unanswered = "no server answered the test after " + Named(window) + "; let the test wait for an answer";
+    }
+    if (!unanswered.empty()) return unanswered;
     return Named(*std::ranges::min_element(windows, {}, &sim::FaultWindow::begin)) +
            " came before any server had answered the test, at " + Time(test.first_heard) +
            "; move it, or give the servers ready.command or ready.logged";
+  }
+
+  // An answer of a stopped node counts only after its restart, since it may have been on its way.
+  [[nodiscard]] bool IsAnsweredAfter(const sim::FaultWindow& window) const {
+    const bool is_down = StopsAProgram(window, plan) && !sim::TraitsOf(window.kind).stops_in_window;
+    return std::ranges::any_of(test.last_heard, [&](const auto& heard) {
+      return heard.second >
+             core::TrueTime{is_down && std::ranges::count(window.nodes, heard.first) > 0 ? window.end : window.begin};
+    });
   }
 
   // A test may also wait for the fault on purpose, and then read the data of `bootstrap`.
