@@ -177,7 +177,7 @@ std::uint64_t CountKept(const History& history, const FaultTimes& fault) {
       if (is_released || (is_continued && !fault.Follows(*grants[place + 1].acquire))) ++kept;
     }
   }
-  return kept == 0 && HasWaitedOutLeases(history, fault) ? 1 : kept;
+  return kept == 0 && (trusts_tokens || !kHasTokens) && HasWaitedOutLeases(history, fault) ? 1 : kept;
 }
 
 // The holder with the token `token` releases the lock after a second one has got it.
