@@ -63,10 +63,22 @@ std::string_view HeadingOf(std::string_view line) {
   return line.substr(line.find_last_of(kBlanks) + 1);
 }
 
-// The logger's fields follow each message, and its level precedes the next one.
+// The logger's fields follow each message. The heading of another signal begins the next one.
 bool EndsMessage(std::string_view line) {
+  const std::string_view heading = HeadingOf(line);
   return (line.starts_with("{\"") && (Contains(line, "\"otelcol.") || Contains(line, "\"exporter\""))) ||
-         Contains(line, "\tinfo\t") || HeadingOf(line).starts_with("Resource");
+         heading.starts_with("ResourceLog") || heading == "ResourceMetrics" || heading.starts_with("ResourceProfile");
+}
+
+// "otel-1" for Docker Compose's "otel-1  | text". Empty without such a prefix.
+std::string_view ContainerOf(std::string_view line) {
+  return Trimmed(WithoutWord(line)).starts_with('|') ? TakeUntil(line, " ") : std::string_view();
+}
+
+// The exporter pads the labels of a span to one width, except for its counts.
+bool IsLaidOutAsField(std::string_view line) {
+  constexpr std::size_t kLabelWidth = 15;
+  return line.find(':') == kLabelWidth || line.starts_with("Dropped");
 }
 
 // The message of a line in JSON, from the Collector's own logger, Docker or journald.
@@ -143,18 +155,35 @@ class LogReader {
     if (heading == "ResourceSpans" || (heading == "Span" && resource_ == nullptr)) BeginExport();
     if (heading == "ResourceSpans" || resource_ == nullptr) return;
     if (!prefix_words_) FindPrefix(line);
+    const bool is_foreign = !container_.empty() && ContainerOf(line) != container_;
     for (std::size_t word = 0; word < prefix_words_.value_or(0); ++word) line = WithoutWord(line);
     const std::string_view content = Trimmed(line);
     bytes_ += line.size();
     if (bytes_ > Batch::kMaxBytes) return Fail(line_, "the export is too large; use smaller batches");
     if (content.starts_with("-> ") && Contains(content, ":")) return ReadItem(content.substr(3));
     if (ReadHeading(heading) || ReadLabelled(content)) return EndValue();
-    if (EndsMessage(content)) return EndExport();
+    if (!is_foreign) ReadFreeText(line);
+  }
+
+  // The line may continue a string or a status message.
+  void ReadFreeText(std::string_view line) {
+    if (EndsMessage(Trimmed(line))) return EndExport();
+    if (Contains(line, "\tinfo\t")) {
+      if (value_text_.ends_with(')')) EndValue();
+      return;
+    }
+    if (IsInStatus() && !span_->status().message().empty() && !Trimmed(line).empty())
+      span_->mutable_status()->mutable_message()->append("\n").append(line);
     if (value_ != nullptr && value_text_.starts_with("Str(")) value_text_.append("\n").append(line);
+  }
+
+  [[nodiscard]] bool IsInStatus() const {
+    return fields_.contains("Status message") && attributes_ == nullptr && event_ == nullptr && link_ == nullptr;
   }
 
   // Timestamps vary in width, so the prefix is measured in words.
   void FindPrefix(std::string_view line) {
+    container_ = ContainerOf(line);
     for (std::size_t words = 0; !line.empty() && !prefix_words_; ++words, line = WithoutWord(line)) {
       line = Trimmed(line);
       if (line.starts_with("Resource ") || line.starts_with("Span #")) prefix_words_ = words;
@@ -187,6 +216,7 @@ class LogReader {
     if (span_ != nullptr) {
       if (whole == "Attributes:") attributes_ = span_->mutable_attributes();
       if (whole == "Attributes:" || whole == "Events:" || whole == "Links:") return true;
+      if (IsInStatus() && !IsLaidOutAsField(whole)) return false;
       if (value_ != nullptr || !ReadFieldOfSpan(label, text)) return false;
       has_spans_ = true;
       if (!fields_.emplace(label).second) Fail(line_, "a second " + Quoted(label) + "; want the log of one Collector");
@@ -357,6 +387,7 @@ class LogReader {
   std::size_t line_ = 0, export_line_ = 0, span_line_ = 0;
   std::size_t bytes_ = 0;  // of the export's text
   std::optional<std::size_t> prefix_words_;
+  std::string container_;  // that prints the export
 
   // The export, and its open parts.
   otlp::ExportTraceServiceRequest request_;

@@ -81,6 +81,17 @@ TEST(DebugExporter, ReadsEveryFieldUnderAnyPrefix) {
     EXPECT_EQ(SpansOf(prefix + absl::StrReplaceAll(kLog, {{"\n", "\n" + prefix}})), SpansOf(kOtlp)) << prefix;
 }
 
+TEST(DebugExporter, SkipsTheLinesOfOtherContainers) {
+  for (const std::string other : {"2026\tinfo\thello", "called f()"})
+    EXPECT_EQ(SpansOf("otel-1 | " + absl::StrReplaceAll(kLog, {{"\n", "\napp-1 | " + other + "\notel-1 | "}})),
+              SpansOf(kOtlp));
+}
+
+TEST(DebugExporter, AStatusMessageMayHaveSeveralLines) {
+  EXPECT_EQ(SpansOf(absl::StrReplaceAll(kLog, {{R"("no"})", "\nName: foo\nKind: bar"}})),
+            SpansOf(absl::StrReplaceAll(kOtlp, {{R"(\"no\"})", R"(\nName: foo\nKind: bar)"}})));
+}
+
 TEST(DebugExporter, ReadsALogInJson) {
   JsonWriter message;
   message.String(kLog);
