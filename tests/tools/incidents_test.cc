@@ -83,6 +83,23 @@ TEST_F(Incidents, DefaultTimersThatWorkAreKept) {
   EXPECT_THAT(TextsOf(json, "election_timeout"), IsEmpty());
 }
 
+TEST_F(Incidents, OnlyTimersThatFailAreDoubledAndThenExcused) {
+  Write("far.txtpb", R"(
+    cluster { protocol: "raft" network { latency: "40ms..70ms" } config { key: "heartbeat" value: "50ms" } }
+    faults { kind: "crash" at: "8s" lasts: "10s" targets: "leader" }
+    run { serve_within: "2s" })");
+  const std::string compare = "compare far.txtpb --protocols raft,multi_paxos --seed 1";
+  EXPECT_THAT(TextsOf(Json(0, compare), "election_timeout"), IsEmpty());
+  Exits(2, compare + " --set cluster.network.latency=150ms..250ms");
+}
+
+TEST_F(Incidents, AGracefulLeaveIsNoFailure) {
+  const std::string json =
+      Json(0, "sweep crash.txtpb --set cluster.protocol=swim --vary 'faults[0].kind=crash,shutdown'");
+  EXPECT_THAT(NumbersOf(json, "failures_detected"), ElementsAre(1, 0));
+  EXPECT_THAT(NumbersOf(json, "failures_undetected"), ElementsAre(0, 0));
+}
+
 TEST_F(Incidents, AChosenTimerIsKeptAndItsAdviceWorks) {
   const std::string compare = "compare " + Field("continents.txtpb") + " --seed 1 --protocols raft,";
   const std::string advised = "multi_paxos:election_timeout=2.4s..4.8s";

@@ -147,18 +147,35 @@ absl::StatusOr<scenarios::LoadedScenario> PlayedBy(const std::string& protocol,
   return scenarios::Resolve(std::move(proto), scenario.where, scenario.origin);
 }
 
-absl::StatusOr<Contestant> WithFairTimers(const sim::Plan& own, const std::string& name, const Experiment& typed) {
-  const std::vector<core::Parameter> timers = FairTimers(own, *typed.protocol, typed.scenario.plan);
-  absl::StatusOr<Experiment> fair = typed;
-  if (!timers.empty()) {
-    std::vector<std::string> settings;
-    settings.reserve(timers.size());
-    for (const core::Parameter& timer : timers) settings.push_back(timer.key + "=" + timer.value);
-    absl::StatusOr<scenarios::LoadedScenario> set = WithSettings(typed.scenario, settings);
-    fair = set.ok() ? Prepare(*std::move(set), "") : set.status();
+absl::StatusOr<Experiment> WithAddedTimers(const Experiment& typed, const std::vector<core::Parameter>& timers) {
+  if (timers.empty()) return typed;
+  std::vector<std::string> settings;
+  settings.reserve(timers.size());
+  for (const core::Parameter& timer : timers) settings.push_back(timer.key + "=" + timer.value);
+  absl::StatusOr<scenarios::LoadedScenario> set = WithSettings(typed.scenario, settings);
+  return set.ok() ? Prepare(*std::move(set), "") : set.status();
+}
+
+// The seeds are fixed, so that a run does not depend on --seeds.
+bool PassesTimerTrial(absl::StatusOr<Experiment> trial) {
+  constexpr std::uint64_t kTrialSeeds = 3;
+  if (!trial.ok()) return false;
+  DropLimitsOnService(trial->scenario.plan);
+  for (std::uint64_t seed = 1; seed <= kTrialSeeds; ++seed) {
+    const absl::StatusOr<sim::Report> report = Run(*trial, {.seed = seed});
+    if (!report.ok() || report->outcome != sim::Outcome::kHolds) return false;
   }
+  return true;
+}
+
+absl::StatusOr<Contestant> WithFairTimers(const sim::Plan& own, const std::string& name, const Experiment& typed) {
+  const auto works = [&](const std::vector<core::Parameter>& added) {
+    return PassesTimerTrial(WithAddedTimers(typed, added));
+  };
+  const std::vector<core::Parameter> timers = FairTimers(own, *typed.protocol, typed.scenario.plan, works);
+  absl::StatusOr<Experiment> fair = WithAddedTimers(typed, timers);
   if (!fair.ok()) return fair.status();
-  if (const auto excuse = ExcuseForTimers(own, *typed.protocol, typed.scenario.plan, name))
+  if (const auto excuse = ExcuseForTimers(own, *typed.protocol, typed.scenario.plan, timers, name))
     fair->scenario.plan.caveats.push_back(*excuse);
   return Contestant{name, *std::move(fair), {}, timers};
 }

@@ -37,9 +37,20 @@ sim::Plan WithTimersOf(const sim::Plan& scenario, const Protocol& protocol, cons
   return protocol.check(heir).ok() && protocol.needs(heir).obstacle.empty() ? heir : plan;
 }
 
+std::vector<core::Parameter> NotChosenIn(const sim::Plan& plan, std::vector<core::Parameter> timers) {
+  std::erase_if(timers, [&](const core::Parameter& timer) { return HasChosen(plan, timer.key); });
+  return timers;
+}
+
 }  // namespace
 
-std::vector<core::Parameter> FairTimers(const sim::Plan& scenario, const Protocol& protocol, const sim::Plan& plan) {
+void DropLimitsOnService(sim::Plan& plan) {
+  plan.availability.reset();
+  plan.serve_within = {};
+}
+
+std::vector<core::Parameter> FairTimers(const sim::Plan& scenario, const Protocol& protocol, const sim::Plan& plan,
+                                        TimerTrial works) {
   const bool is_meant_to_fail = protocol.name == scenario.protocol && !plan.violates.empty();
   if (!protocol.needs || !protocol.check || is_meant_to_fail) return {};
   const auto allowed = [&](const sim::Plan& one) { return protocol.needs(one).answer.value_or(core::Duration::max()); };
@@ -48,30 +59,31 @@ std::vector<core::Parameter> FairTimers(const sim::Plan& scenario, const Protoco
   const bool inherits = !LimitsOnService(plan).empty() || allowed(plan) < std::min(answer.longest, allowed(heir));
   sim::Plan fair = inherits ? heir : plan;
   sim::Plan longer = fair;
-  // core::Needs is cautious. Defaults that miss it narrowly still work, and recover from faults far sooner.
-  constexpr int kTolerance = 2;
-  if (allowed(fair) < answer.typical / kTolerance) LengthenTimeouts(protocol, answer.longest, longer);
+  // core::Needs is cautious. Defaults that miss it often still work, and recover from faults far sooner.
+  // Between these two factors a trial decides. Beyond them, a run that holds is no evidence of suitable timers.
+  constexpr int kTolerance = 2, kFarTooShort = 6;
+  const bool is_too_short = allowed(fair) < answer.typical / kFarTooShort ||
+                            (allowed(fair) < answer.typical / kTolerance && !works(NotChosenIn(plan, fair.config)));
+  if (is_too_short) LengthenTimeouts(protocol, answer.longest, longer);
   for (const core::Parameter& timer : longer.config) {
     if (HasChosen(fair, timer.key)) continue;
     fair.config.push_back(timer);
     if (!protocol.check(fair).ok()) fair.config.pop_back();
   }
-  std::erase_if(fair.config, [&](const core::Parameter& timer) { return HasChosen(plan, timer.key); });
-  return fair.config;
+  return NotChosenIn(plan, fair.config);
 }
 
 std::optional<sim::Caveat> ExcuseForTimers(const sim::Plan& scenario, const Protocol& protocol, const sim::Plan& plan,
-                                           const std::string& name) {
+                                           const std::vector<core::Parameter>& timers, const std::string& name) {
   if (!protocol.needs || !protocol.check || LimitsOnService(plan).empty()) return std::nullopt;
-  const bool is_tuned =
-      std::ranges::any_of(scenario.config, IsTimerSetting) || !FairTimers(scenario, protocol, plan).empty();
-  const std::string_view timeout = protocol.needs(plan).timeout;
-  if (!is_tuned || timeout.empty() ||
-      std::ranges::any_of(WithTimersOf(scenario, protocol, plan).config, IsTimerSetting))
-    return std::nullopt;
-  return sim::Caveat{sim::Caveat::Kind::kExcuse, LimitsOnService(plan),
-                     absl::StrCat("its timers were not chosen for this limit: put ", name, ":", std::string(timeout),
-                                  "=TIME in --protocols")};
+  const sim::Plan heir = WithTimersOf(scenario, protocol, plan);
+  const std::vector<core::Parameter> lengthened = NotChosenIn(heir, timers);
+  const bool lacks_timers = std::ranges::any_of(NotChosenIn(heir, scenario.config), IsTimerSetting);
+  const std::string timeout = lengthened.empty() ? std::string(protocol.needs(plan).timeout) : lengthened.front().key;
+  if ((lengthened.empty() && !lacks_timers) || timeout.empty() || HasChosen(heir, timeout)) return std::nullopt;
+  return sim::Caveat{
+      sim::Caveat::Kind::kExcuse, LimitsOnService(plan),
+      absl::StrCat("its timers were not chosen for this limit: put ", name, ":", timeout, "=TIME in --protocols")};
 }
 
 }  // namespace tools

@@ -98,17 +98,26 @@ sim::Measures DetectionTally::Counts(const std::vector<sim::FaultWindow>& window
 }
 
 DetectionTally::Troubles DetectionTally::TroublesOf(const std::vector<sim::FaultWindow>& windows) const {
-  Troubles troubles{down_, {}};
+  Troubles troubles;
+  Periods crashes = down_;
   for (const sim::FaultWindow& window : windows) {
     const sim::FaultKind& kind = *sim::FaultKinds().at(static_cast<std::size_t>(sim::FindFaultKind(window.kind)));
-    Periods& periods = kind.cuts_links || SilencesVictims(kind) ? troubles.failed : troubles.impaired;
-    for (const core::NodeId member : SingledOutBy(window, kind, plan_.nodes))
-      periods[member].push_back({window.begin, std::min(window.end, plan_.storm)});
+    const bool is_graceful = kind.traits.stop == sim::FaultTraits::Stop::kShutdown;
+    const bool fails = !is_graceful && (kind.cuts_links || SilencesVictims(kind));
+    for (const core::NodeId member : SingledOutBy(window, kind, plan_.nodes)) {
+      const Period period{window.begin, std::min(window.end, plan_.storm)};
+      (fails ? troubles.failed : troubles.impaired)[member].push_back(period);
+      // A member that announces its leave gives the others nothing to detect.
+      if (is_graceful)
+        std::erase_if(crashes[member],
+                      [&](Period down) { return period.begin <= down.begin && down.begin <= period.end; });
+    }
   }
   for (std::uint32_t number = 0; number < plan_.nodes; ++number) {
     const core::NodeId member{number};
     const bool stays_cut_off = plan_.core == sim::Core::kQuorum && !core_.empty() && !core_.contains(member);
     if (stays_cut_off) troubles.failed[member].push_back({plan_.storm});
+    std::ranges::copy(crashes[member], std::back_inserter(troubles.failed[member]));
     Merge(troubles.failed[member]);
     Merge(troubles.impaired[member]);
   }
