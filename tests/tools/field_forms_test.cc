@@ -54,6 +54,35 @@ TEST(FieldForms, AnUnknownOutcomeMayNameTheValue) {
   EXPECT_EQ(Check(Did("txn", "[[:w 1 nil]]", "[[:w 1 5]]", "info") + Did("txn", "nil", "[[:r 1 5]]"), ""), kHolds);
 }
 
+TEST(FieldForms, AnErrorIsNoValue) {
+  for (const std::string error : {R"("timeout")", R"([:timeout "x"])", "[1 :timed-out]"}) {
+    EXPECT_EQ(Check(Did("write", "1", "1") + Did("write", "nil", error, "info") + Did("read", "nil", "nil"), ""),
+              kHolds);
+    EXPECT_EQ(Check(Did("write", "[1 1]", "[1 1]") + Did("write", "[1 nil]", error, "info") +
+                        Did("read", "[1 nil]", "[1 nil]"),
+                    ""),
+              kHolds);
+  }
+  EXPECT_EQ(Check(Did("write", "nil", ":red", "info") + Did("read", "nil", ":red"), ""), kHolds);
+  EXPECT_EQ(Check(Did("write", "1", "1") + Did("write", "nil", "2", "info") + Did("read", "nil", "nil"), ""),
+            kViolated);
+}
+
+TEST(FieldForms, AnUnnamedChangeExplainsOneElementOfLaterReads) {
+  const auto after_two = [](const std::string& text) {
+    return Check(Did("add", "1", "1") + Did("add", "2", "2") + text, "--model set");
+  };
+  const auto read = [](const std::string& elements) { return Did("read", "nil", "#{" + elements + "}"); };
+  const std::string remove = Did("remove", "nil", ":timed-out", "info"), add = Did("add", "nil", "nil", "info");
+  for (const std::string& text : {remove + read("2") + read("2"), remove + remove + read(""), add + read("1 2 3"),
+                                  add + remove + read("2") + read("1 2")})
+    EXPECT_EQ(after_two(text), kUndecided) << text;
+  for (const std::string& text :
+       {read("2") + remove, remove + read(""), remove + read("1 2 3"), remove + read("2") + read("1 2"),
+        add + read("1 2 3 4"), add + read("2"), Did("remove", "1", "1") + read("1 2") + add})
+    EXPECT_EQ(after_two(text), kViolated) << text;
+}
+
 TEST(FieldForms, ACounterReadsNullOnlyBeforeItsFirstAdd) {
   const std::string read = R"({"type":"invoke","process":0,"f":"read","value":["k",null]}
 {"type":"ok","process":0,"f":"read","value":["k",null]}
@@ -87,6 +116,19 @@ TEST(FieldForms, AKafkaConsumerContinuesUnlessItWasMoved) {
   EXPECT_EQ(AfterThreeSends(first + Did("crash", "nil", "nil", "info") + first), kHolds);
   EXPECT_EQ(AfterThreeSends(Did("subscribe", "[3]", "[3]") + first + first), kHolds);
   EXPECT_EQ(AfterThreeSends(first + Did("poll", "[[:poll]]", "[[:poll]]", "fail") + last), kHolds);
+}
+
+TEST(FieldForms, AFailedPollTakesNoLaterMessage) {
+  const std::string gap = Did("send", "[[:send 3 5]]", "[[:send 3 [4 5]]]") +
+                          Did("send", "[[:send 3 6]]", "[[:send 3 [5 6]]]") + Polled("[5 6]");
+  EXPECT_EQ(AfterThreeSends(Did("poll", "[[:poll]]", "nil", "fail") + gap), kViolated);
+  EXPECT_EQ(AfterThreeSends(Did("poll", "[[:poll]]", "nil", "info") + gap), kHolds);
+}
+
+TEST(FieldForms, ASubscriberMaySkipOnlyPolledMessages) {
+  const std::string skips = Did("subscribe", "[3]", "[3]") + Polled("[0 7]") + Polled("[3 9]");
+  EXPECT_EQ(AfterThreeSends(skips), kViolated);
+  EXPECT_EQ(AfterThreeSends(Polled("[0 7] [2 8]") + skips), kHolds);
 }
 
 TEST(FieldForms, KafkaSendsKeepTheirOutcomes) {
@@ -123,6 +165,15 @@ TEST(FieldForms, ACallWithoutAProcessMayHaveCommitted) {
   EXPECT_EQ(Check(text + "{:type :fail :value [[:w 1 7]]}", level), kViolated);
   EXPECT_EQ(Check(text + Did("txn", "[]", "[]"), level), kRejected);
   EXPECT_EQ(Check("{:type :ok :process 1 :value [[:r 1 7]]}\n" + Did("txn", "[]", "[]"), level), kRejected);
+}
+
+TEST(FieldForms, AFailureWithoutStepsEndsTheOnlyPendingCall) {
+  const std::string call = "{:type :invoke :value [[:w 1 7]]}\n", other = "{:type :invoke :value [[:w 1 8]]}\n";
+  const std::string rest = "{:type :fail :value nil}\n{:type :ok :value [[:r 1 7]]}\n";
+  const std::string level = "--consistency serializable";
+  EXPECT_EQ(Check(call + rest, level), kViolated);
+  EXPECT_EQ(Check(call + "{:type :info :value nil}\n" + other + rest, level), kHolds);
+  EXPECT_EQ(Check(call + other + rest, level), kRejected);
 }
 
 TEST(WorkloadRules, OnlyAFinalReadProvesALoss) {

@@ -30,6 +30,7 @@
 #include "tools/commands/command.h"
 #include "tools/comparing/comparison.h"
 #include "tools/histories/history_file.h"
+#include "tools/histories/unnamed_changes.h"
 #include "tools/histories/workload_rules.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/cluster_report.h"
@@ -217,21 +218,6 @@ Judgement Settled(Judgement judgement, const History& history, Consistency consi
   return judgement;
 }
 
-// A removal whose client never named its element may have taken any element of its set.
-Judgement DoubtUnnamedRemovals(Judgement judgement, const History& history) {
-  if (judgement.verdict != Verdict::kViolated) return judgement;
-  const auto unnamed = std::ranges::find_if(history.operations, [](const consistency::Operation& o) {
-    return o.function == consistency::Function::kRemove && o.outcome == consistency::Outcome::kUnknown &&
-           o.argument == consistency::kNull;
-  });
-  if (unnamed == history.operations.end()) return judgement;
-  judgement.verdict = Verdict::kInconclusive;
-  judgement.reason =
-      "the reads do not fit, but the remove of line " + std::to_string(unnamed->line) + " names no element";
-  judgement.counterexample.reset();
-  return judgement;
-}
-
 Judgement ImpliedBy(const std::pair<Consistency, std::uint64_t>& stronger) {
   Judgement judgement;
   judgement.verdict = Verdict::kHolds;
@@ -378,8 +364,10 @@ Judgement CheckSession::Judge(Consistency consistency, bool explain) const {
   }
   consistency::Options limits = limits_;
   limits.explain = explain;
-  return Settled(DoubtUnnamedRemovals(consistency::Check(history_, model_, consistency, limits), history_), history_,
-                 consistency);
+  const auto check = [&](const History& history) { return consistency::Check(history, model_, consistency, limits); };
+  Judgement judgement = model_.name == "set" ? JudgeWithUnnamedChanges(history_, check) : check(history_);
+  if (!explain && model_.name == "set") judgement.counterexample.reset();
+  return Settled(std::move(judgement), history_, consistency);
 }
 
 void CheckSession::Report(Consistency consistency, const Judgement& judgement) const {

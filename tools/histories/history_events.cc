@@ -54,6 +54,11 @@ Pair PairAt(EdnReader in) {
   return content.kind == Kind::kOpen ? Pair::kWithList : Pair::kWithOther;
 }
 
+bool HasText(const Values& values, ValueId value) {
+  const auto is_text = [&](ValueId one) { return values.kind(one) == Values::Kind::kString; };
+  return values.kind(value) == Values::Kind::kList ? std::ranges::any_of(values.list(value), is_text) : is_text(value);
+}
+
 bool IsEventType(std::string_view word) { return word == "invoke" || word == "ok" || word == "fail" || word == "info"; }
 
 constexpr std::string_view kBlanks = " \t";
@@ -310,11 +315,14 @@ absl::Status HistoryEvents::ReadChosenValue(const Event& event, Operation& opera
   if (!is_open || !event[Field::kValue] || (is_pair && PairAt(ValueReader(event)) == Pair::kNone))
     return absl::OkStatus();
   const bool may_be_error = operation.outcome != Outcome::kOk || is_cas;
-  if (may_be_error && function_ == Function::kWrite && event[Field::kValue]->kind == Kind::kName)
-    return absl::OkStatus();
+  if (may_be_error && !KeepsKey(event, operation)) return absl::OkStatus();
   std::uint32_t key = 0;
   Content content;
   if (absl::Status read = ReadContent(event, key, content); !read.ok()) return may_be_error ? absl::OkStatus() : read;
+  // A read shows only the concatenation of appended strings, so it cannot confirm one.
+  if (operation.outcome != Outcome::kOk && function_ != Function::kAppend)
+    late_values_[static_cast<std::size_t>(&operation - to_.history.operations.data())] = {operation.argument,
+                                                                                          operation.expected, is_pair};
   if (!is_cas) {
     operation.argument = is_pair ? ValueOf(content) : ArgumentOf(function_, ValueOf(content));
   } else if (content.elements.size() == 2) {
@@ -322,6 +330,44 @@ absl::Status HistoryEvents::ReadChosenValue(const Event& event, Operation& opera
     operation.argument = Flat(content.elements[1]);
   }
   return absl::OkStatus();
+}
+
+// An error such as [:timeout "x"] looks like a pair of another key.
+bool HistoryEvents::KeepsKey(const Event& event, const Operation& operation) {
+  if (keys_ == Keys::kNotInValues) return true;
+  EdnReader in = ValueReader(event);
+  if (PairAt(in) == Pair::kNone) return false;
+  in.Next();
+  const Piece first = in.Next();
+  if (keys_ == Keys::kInValues) {
+    const absl::StatusOr<std::string> name = ReadText(first);
+    return name.ok() && *name == to_.history.keys[operation.key];
+  }
+  const absl::StatusOr<ValueId> key = ReadValue(in, first, 1);
+  return key.ok() && *key == to_.history.values.list(operation.argument)[0];
+}
+
+// A late value with text is an error, unless another operation has that value too.
+void HistoryEvents::DropErrorValues() {
+  if (late_values_.empty()) return;
+  Values& values = to_.history.values;
+  std::vector<Operation>& operations = to_.history.operations;
+  std::vector<bool> is_used(values.size());
+  for (std::size_t i = 0; i < operations.size(); ++i) {
+    const Operation& other = operations[i];
+    if (late_values_.contains(i)) continue;
+    for (const ValueId value : {other.argument, other.expected, other.result}) is_used[value] = true;
+    if (values.kind(other.result) != Values::Kind::kList) continue;
+    for (const ValueId element : values.list(other.result)) is_used[element] = true;
+  }
+  const auto is_error = [&](ValueId value) { return !is_used[value] && HasText(values, value); };
+  for (const auto& [index, call] : late_values_) {
+    Operation& operation = operations[index];
+    if (!is_error(operation.argument) && !is_error(operation.expected)) continue;
+    operation.expected = call.expected;
+    operation.argument =
+        call.is_pair && keys_ == Keys::kInValues ? values.Null() : ArgumentOf(operation.function, call.argument);
+  }
 }
 
 EdnReader HistoryEvents::ValueReader(const Event& event) const {
@@ -364,16 +410,33 @@ absl::Status HistoryEvents::ReadAlone(const Event& event, std::uint32_t process,
                         .line = record_->number};
   absl::Status read = type == "invoke" ? ReadSteps(event, transaction) : EndTransaction(event, transaction, type, at);
   if (!read.ok()) return read;
-  if (type != "invoke") to_.history.operations.push_back(transaction);
-  const auto steps = to_.history.StepsOf(transaction);
-  const auto write = std::ranges::find_if(steps, [](const auto& step) { return step.function != Function::kRead; });
-  if (write == steps.end()) return absl::OkStatus();
-  if (type == "invoke") {
-    unpaired_[{write->key, write->value}] = transaction;
-  } else {
-    unpaired_.erase({write->key, write->value});
-  }
+  PairAlone(transaction, type);
   return absl::OkStatus();
+}
+
+// A :fail without steps belongs to the only pending call.
+void HistoryEvents::PairAlone(const Operation& transaction, std::string_view type) {
+  const auto steps = to_.history.StepsOf(transaction);
+  const auto step = std::ranges::find_if(steps, [](const auto& one) { return one.function != Function::kRead; });
+  const auto write = step == steps.end() ? std::nullopt : std::optional(FirstWrite{step->key, step->value});
+  if (type == "invoke") {
+    calls_overlap_ = ++pending_alone_ > 1;
+    latest_write_ = write;
+    if (write) unpaired_[*write] = transaction;
+    return;
+  }
+  if (pending_alone_ > 0) --pending_alone_;
+  if (write) unpaired_.erase(*write);
+  const std::optional<FirstWrite> latest = std::exchange(latest_write_, std::nullopt);
+  Operation& outcome = to_.history.operations.emplace_back(transaction);
+  if (type != "fail" || !steps.empty()) return;
+  if (calls_overlap_) {
+    unclear_failure_ = transaction.line;
+  } else if (latest) {
+    outcome.first_step = unpaired_.at(*latest).first_step;
+    outcome.steps = unpaired_.at(*latest).steps;
+    unpaired_.erase(*latest);
+  }
 }
 
 absl::Status HistoryEvents::EndTransaction(const Event& event, Operation& transaction, std::string_view type,
@@ -441,8 +504,15 @@ absl::StatusOr<consistency::Step> HistoryEvents::ReadStep(EdnReader& in) {
 
 absl::Status HistoryEvents::Finish() {
   if (kafka_) kafka_->Finish();
-  for (const auto& [write, call] : unpaired_) to_.history.operations.push_back(call);
+  for (const auto& [write, call] : unpaired_) {
+    if (call.line < unclear_failure_)
+      return absl::InvalidArgumentError(
+          name_ + ":" + std::to_string(unclear_failure_) +
+          ": value: this failure fits several calls; want its steps, or a process in each event");
+    to_.history.operations.push_back(call);
+  }
   if (keys_ == Keys::kUndecided) Settle(Keys::kNotInValues);
+  DropErrorValues();
   if (last_index_ || !timed_ || ascending_) return absl::OkStatus();
   std::vector<std::uint32_t> order(times_.size());
   std::iota(order.begin(), order.end(), 0u);

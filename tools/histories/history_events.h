@@ -70,6 +70,11 @@ class HistoryEvents {
     std::vector<consistency::ValueId> elements;  // for a cas, two separate values rather than a list
     bool is_set = false;
   };
+  // A call with nil, whose :info or :fail has supplied a value.
+  struct LateValue {
+    consistency::ValueId argument{}, expected{};  // of the call
+    bool is_pair = false;                         // `argument` may still include a key
+  };
   enum class Keys : std::uint8_t { kUndecided, kInValues, kNotInValues };
 
   absl::Status Problem(const std::string& problem) const;
@@ -84,12 +89,15 @@ class HistoryEvents {
   absl::Status Call(const Event& event, std::uint32_t process, std::int64_t at);
   absl::Status Return(const Event& event, std::uint32_t process, std::int64_t at);
   absl::Status ReadChosenValue(const Event& event, consistency::Operation& operation);
+  [[nodiscard]] bool KeepsKey(const Event& event, const consistency::Operation& operation);
+  void DropErrorValues();
 
   [[nodiscard]] EdnReader ValueReader(const Event& event) const;
   absl::Status ReadKafka(const Event& event, std::uint32_t process, std::int64_t at);
 
   [[nodiscard]] bool MayStandAlone(const Event& event) const;
   absl::Status ReadAlone(const Event& event, std::uint32_t process, std::int64_t at);
+  void PairAlone(const consistency::Operation& transaction, std::string_view type);
   absl::Status EndTransaction(const Event& event, consistency::Operation& transaction, std::string_view type,
                               std::int64_t at);
   absl::Status ReadSteps(const Event& event, consistency::Operation& transaction);
@@ -116,7 +124,13 @@ class HistoryEvents {
   Keys keys_ = Keys::kUndecided;
   std::optional<KafkaEvents> kafka_;  // set if the first event of a client belongs to that workload
   // The pending calls of transactions without a process, by the key and value of their first write.
-  std::map<std::pair<std::uint32_t, consistency::ValueId>, consistency::Operation> unpaired_;
+  using FirstWrite = std::pair<std::uint32_t, consistency::ValueId>;
+  std::map<FirstWrite, consistency::Operation> unpaired_;
+  std::size_t pending_alone_ = 0;                 // also counts calls that only read
+  bool calls_overlap_ = false;                    // the latest call began while another was pending
+  std::optional<FirstWrite> latest_write_;        // of that call, until the next outcome
+  std::uint32_t unclear_failure_ = 0;             // the last line with a :fail that fits several calls
+  std::map<std::size_t, LateValue> late_values_;  // by the index of the operation
 
   std::optional<std::int64_t> last_index_;
   std::vector<std::int64_t> times_;  // of all events, where they have no index

@@ -65,7 +65,7 @@ void KafkaEvents::Begin(const Event& event, const Steps& steps, Client& client) 
                                     .called = event.at,
                                     .line = event.line};
   client.pending = Pending{std::string(event.f), call, to_.history.operations.size(), steps.sends.size(), steps.polls};
-  if (steps.polls) blind_polls_.insert(event.at);
+  if (steps.polls) blind_polls_[event.at] = consistency::kNever;
   for (const Part& part : steps.sends) {
     consistency::Operation& send = to_.history.operations.emplace_back(call);
     send.key = part.key;
@@ -80,6 +80,7 @@ void KafkaEvents::EndWithoutResults(const Event& event, const Pending& pending, 
     send.outcome = consistency::Outcome::kRefused;
     send.returned = event.at;
   }
+  if (pending.polls && event.type == "fail") blind_polls_[pending.call.called] = event.at;
   if (!pending.polls && !kafka_events::MovesConsumer(event.f)) return;
   const bool has_assigned = event.f == "assign" && event.type == "ok";
   client.positions.clear();
@@ -101,6 +102,7 @@ bool KafkaEvents::EndSends(const Event& event, const Pending& pending, const std
     if (pair.size() != 2 || pair[1] != send.argument) return false;
     if (values.kind(pair[0]) == Kind::kNull) continue;
     send.outcome = consistency::Outcome::kOk;
+    if (const auto offset = OffsetOf(sends[i].value)) sent_[send.key].emplace(*offset, send.called);
     send.result = pair[0];
     send.returned = event.at;
   }
@@ -133,13 +135,23 @@ bool KafkaEvents::AddPoll(consistency::Operation poll, Part part, Client& client
 // jepsen.tests.kafka, "Analysis", 3: a message below a polled one must reach some consumer.
 void KafkaEvents::Finish() {
   consistency::Values& values = to_.history.values;
+  // Each end becomes the latest one so far.
+  std::int64_t latest = INT64_MIN;
+  for (auto& [call, end] : blind_polls_) end = latest = std::max(latest, end);
   for (const std::size_t place : unplaced_) {
     consistency::Operation& poll = to_.history.operations[place];
-    if (!blind_polls_.empty() && *blind_polls_.begin() < poll.returned) continue;
     const std::set<std::int64_t>& seen = seen_[poll.key];
     const auto first = seen.find(values.integer(poll.argument));
     CHECK(first != seen.end());
-    poll.argument = values.Integer(first == seen.begin() ? 0 : *std::prev(first) + 1);
+    std::int64_t from = first == seen.begin() ? 0 : *std::prev(first) + 1;
+    if (const auto later = blind_polls_.lower_bound(poll.returned); later != blind_polls_.begin()) {
+      // A blind poll that reached the nearest lower message may have taken all before it.
+      const auto& sent = sent_[poll.key];
+      const auto above = sent.lower_bound(*first);
+      if (above == sent.begin() || std::prev(above)->second < std::prev(later)->second) continue;
+      from = std::max(from, std::prev(above)->first);
+    }
+    poll.argument = values.Integer(from);
   }
 }
 

@@ -79,7 +79,9 @@ class KafkaEvents {
   std::map<std::uint32_t, Client> clients_;
   std::map<std::uint32_t, std::set<std::int64_t>> seen_;  // by key: the polled offsets
   std::vector<std::size_t> unplaced_;                     // the polls whose consumer had no known position
-  std::set<std::int64_t> blind_polls_;  // the calls of polls without a result, which may have consumed any message
+  // From call to end: the polls without a result. Each may have consumed any message that was sent before its end.
+  std::map<std::int64_t, std::int64_t> blind_polls_;
+  std::map<std::uint32_t, std::map<std::int64_t, std::int64_t>> sent_;  // by key and offset: the call of the send
 };
 
 }  // namespace tools
