@@ -75,6 +75,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/shrinking/reduce.cc": "the windows of programs are described in other words",
     "tools/views/report_json.cc": "a report of programs has more fields",
     "tools/views/report_text.cc": "a report of programs quotes a log, and has a line about their processes",
+    "tools/workloads/workload_driver.cc": "only the supervisor of a program knows how its process has ended",
 }
 
 ASKS_FOR_PROGRAMS = re.compile(
