@@ -31,6 +31,7 @@ Experiment Judging(Experiment experiment, const std::string& monitor) {
   if (plan.violates == monitor && invariants::HasTraits(monitor, invariants::kBackstop)) plan.until = monitor;
   plan.violates.clear();
   plan.pooled = false;
+  if (plan.workload.sent) plan.workload.tests_promises = true;  // an old file needs the counts too
   return experiment;
 }
 

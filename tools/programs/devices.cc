@@ -127,7 +127,7 @@ void Computer::LogEnd(const Act& act) {
   Stop stop = life_.terminated || work_.expects_exit ? Stop::kShutdown : Stop::kNone;
   if (std::holds_alternative<acts::IsKilled>(act)) stop = Stop::kKill;
   if (std::holds_alternative<acts::LosesPower>(act)) stop = Stop::kPowerFailure;
-  if (is_member()) cluster_.setup.promises().NoteStop(ProgramName(), stop, now());
+  if (is_member()) cluster_.setup.promises().NoteStop(core::NodeId{node_}, stop, now());
   console_.Flush(now().time_since_epoch(), [this](const std::string& line) {
     output_.OnLine(2, line, now().time_since_epoch());
     behaviour_->OnLogged(line);

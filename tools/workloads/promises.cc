@@ -62,10 +62,10 @@ void Promises::NoteFaults(const sim::RequestDraw& draw) {
   if (std::exchange(fault_changes_, draw.fault_changes) != draw.fault_changes) KeepLatest(kMostAtWindows);
 }
 
-void Promises::NoteStop(const std::string& program, Stop stop, core::TrueTime now) {
+void Promises::NoteStop(core::NodeId node, Stop stop, core::TrueTime now) {
   if (stop != Stop::kNone) {
     stops_[stop].push_back(now.time_since_epoch());
-    if (stop >= harshest_stops_[program].first) harshest_stops_[program] = {stop, now.time_since_epoch()};
+    if (stop >= harshest_stops_[node].first) harshest_stops_[node] = {stop, now.time_since_epoch()};
   }
   for (std::size_t age = 1; age <= std::min(kLatestFew, latest_.size()); ++age)
     Keep(latest_[latest_.size() - age], kMostInPlenty);
@@ -136,7 +136,7 @@ std::vector<Promises::Fault> Promises::HarshestFaults(const sim::Report& report)
   return faults;
 }
 
-// A change must precede the last of each program's harshest stops, and the end of each operation's last window.
+// A change must precede the last of each node's harshest stops, and the end of each operation's last window.
 std::vector<Promises::Fault> Promises::LastChances(const sim::Report& report) const {
   std::map<std::string, core::Duration> operations;
   for (const sim::FaultWindow& window : report.windows) {
@@ -147,7 +147,7 @@ std::vector<Promises::Fault> Promises::LastChances(const sim::Report& report) co
   }
   std::vector<Fault> faults;
   faults.reserve(harshest_stops_.size() + operations.size());
-  for (const auto& [program, stop] : harshest_stops_)
+  for (const auto& [node, stop] : harshest_stops_)
     faults.push_back({kStopNames[static_cast<std::size_t>(stop.first)], stop.second, stop.second});
   for (const auto& [name, end] : operations) faults.push_back({"the operation " + name, end, end});
   return faults;

@@ -10,7 +10,7 @@
 //   write k0   write k3
 //
 // A run needs a kept promise from before a fault of its harshest kind. A pause after the first write does not make up
-// for a power failure before it. Neither does a power failure of another program, nor any fault for an early operation.
+// for a power failure before it. Neither does a power failure of another node, nor any fault for an early operation.
 #pragma once
 
 #include <cstdint>
@@ -41,7 +41,7 @@ class Promises {
   // A client is about to choose its next call.
   void NoteFaults(const sim::RequestDraw& draw);
   // A server's process has ended. With Stop::kNone, it did so by itself.
-  void NoteStop(const std::string& program, Stop stop, core::TrueTime now);
+  void NoteStop(core::NodeId node, Stop stop, core::TrueTime now);
   // Gives a drawn call the keys that are in use now, so that it changes no kept one.
   void Divert(core::ClientCall& call, absl::FunctionRef<std::uint64_t()> new_key);
   // Likewise for a register. Its new keys begin above `workload.keys`, which is the key that tests for readiness.
@@ -77,7 +77,7 @@ class Promises {
   std::uint32_t fault_changes_ = 0;
   std::vector<core::Duration> tried_, acknowledged_;  // the times of all changes
   std::map<Stop, std::vector<core::Duration>> stops_;
-  std::map<std::string, std::pair<Stop, core::Duration>> harshest_stops_;  // the last such one of each program
+  std::map<core::NodeId, std::pair<Stop, core::Duration>> harshest_stops_;  // the last such one of each node
 };
 
 }  // namespace tools

@@ -135,8 +135,8 @@ class WorkloadDriver::State {
       return state->judge_.On(node, f);
     }
     // The supervisor of a program tells how its process has ended.
-    [[nodiscard]] invariants::Ruling On(core::NodeId /*node*/, const facts::Crashed& /*f*/) const {
-      if (!state->plan_.programs) state->promises_.NoteStop("", Promises::Stop::kKill, state->seats_->now());
+    [[nodiscard]] invariants::Ruling On(core::NodeId node, const facts::Crashed& /*f*/) const {
+      if (!state->plan_.programs) state->promises_.NoteStop(node, Promises::Stop::kKill, state->seats_->now());
       return invariants::Ruling::Noted();
     }
     static core::Fingerprint fingerprint() { return {}; }
