@@ -89,9 +89,13 @@ void Promises::Divert(core::ClientCall& call, absl::FunctionRef<std::uint64_t()>
   };
   ForEachKey(call, [&](CallFunction function, std::uint64_t key) {
     if (function == CallFunction::kRead || std::ranges::count(kept_, in_use(key)) == 0) return;
-    diverted_[key] = new_key();
+    const std::uint64_t old = in_use(key);
+    replaced_[diverted_[key] = new_key()] = old;
   });
-  ForEachKey(call, [&](CallFunction /*function*/, std::uint64_t& key) { key = in_use(key); });
+  ForEachKey(call, [&](CallFunction function, std::uint64_t& key) {
+    key = in_use(key);
+    if (function == CallFunction::kRead && replaced_.contains(key)) key = replaced_.at(key);
+  });
 }
 
 std::uint64_t Promises::KeyOfRegister(std::uint64_t drawn, facts::Operation operation) {
@@ -114,6 +118,7 @@ void Promises::NoteAcknowledged(const core::ClientCall& call, core::NodeId serve
   acknowledged_.push_back(now.time_since_epoch());
   ForEachKey(call, [&](CallFunction function, std::uint64_t key) {
     if (!Stores(function)) return;
+    replaced_.erase(key);
     latest_.push_back(latest_of_servers_[server] = key);
     if (has_sure_promise_) return;
     Keep(key, kMostAtFirst);

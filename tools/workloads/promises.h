@@ -6,8 +6,8 @@
 //   drawn      sent
 //   write k0   write k0   it is acknowledged, so k0 is kept
 //   write k0   write k2   it is acknowledged, and then the power fails, so k2 is kept
-//   read k0    read k2
-//   write k0   write k3
+//   write k0   write k3   it fails
+//   read k0    read k2    until k3 has a value, since the restarted server may be stale for only a moment
 //
 // A run needs a kept promise from before a fault of its harshest kind. A pause after the first write does not make up
 // for a power failure before it. Neither does a power failure of another node, nor any fault for an early operation.
@@ -69,6 +69,7 @@ class Promises {
   bool are_tested_;
   std::vector<std::uint64_t> kept_;
   std::map<std::uint64_t, std::uint64_t> diverted_;  // from a drawn key to the one in use
+  std::map<std::uint64_t, std::uint64_t> replaced_;  // from a new key without a value to the one before it
   std::uint64_t last_register_;
   std::vector<std::uint64_t> latest_;                        // the keys of the acknowledged changes
   std::map<core::NodeId, std::uint64_t> latest_of_servers_;  // each server's last one since the last fault
