@@ -245,9 +245,9 @@ void RunSession::ShowProgress() {
 
 // `pooled` allows one run to make no checks of an invariant, or to lose every span, but not all runs. Empty: no doubt.
 std::string RunSession::DoubtAboutPool() const {
-  if (many() && summary_.untested > 0 && summary_.tested == 0) return "the faults tested no promise in any run";
   if (const std::vector<std::string> failed = operations_.NeverSucceeded(); !failed.empty())
     return "the operation " + failed.front() + " succeeded in no run";
+  if (many() && summary_.untested > 0 && summary_.tested == 0) return "the faults tested no promise in any run";
   if (!plan_.pooled || !many() || summary_.violated + summary_.excused >= summary_.runs) return "";
   if (summary_.lost_all == summary_.runs) return "every run lost spans, and stored none";
   const std::vector<std::string> unchecked = summary_.NeverChecked();

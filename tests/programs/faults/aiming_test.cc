@@ -86,7 +86,8 @@ TEST(Aiming, ANodeCrashesAgainWhileItRecovers) {
 }
 
 TEST(Aiming, TheMomentsPredictATriggerAndWaitingChangesNothing) {
-  const sim::Report calm = Trial{}.Run({.trail = true});
+  // Any planned fault makes the clients keep their first key, so this run has one that never begins.
+  const sim::Report calm = Trial{.more = At("Logged 'never'")}.Run({.trail = true});
   EXPECT_EQ(Trial{.more = At("Wrote 'n*w' n0 #4 +2ms")}.Run().windows.at(0).begin,
             MomentsOf(calm, Action::kWrote).at(3).time + 2ms);
   EXPECT_EQ(Trial{.more = At("Wrote 'other'")}.Run().digest, calm.digest);

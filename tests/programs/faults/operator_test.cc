@@ -71,7 +71,8 @@ TEST(SetUp, AClusterThatIsNeverReadySaysWhy) {
 
 TEST(SetUp, AnAttackOnTheFirstStartSparesTheSetUp) {
   const sim::Report report = Trial{.server = kStore + " setup: 'touch a'",
-                                   .more = Fault("crash", "", "when: 'Started' lasts: '1s'"),
+                                   .more = Fault("crash", "", "when: 'Started' lasts: '1s'") +
+                                           Fault("crash", "", "at: '1900ms' lasts: '100ms'"),
                                    .sets = {"run.first_start=true"}}
                                  .Run();
   EXPECT_EQ(Verdict(report), "holds");
@@ -170,7 +171,7 @@ TEST(TestProgram, ItsExitIsTheVerdictIfItHasMetAServer) {
   };
   const std::string asks = "exec 3<>/dev/tcp/n0/7000; echo 1 >&3; read -n4 value <&3; ";
   EXPECT_EQ(verdict(asks + "test $value = null"), "holds");
-  EXPECT_EQ(verdict(asks + "sleep 1", Fault("crash")), "holds");
+  EXPECT_EQ(verdict(asks + "sleep 2; " + asks + "true", Fault("crash")), "holds");
   EXPECT_THAT(verdict(asks + "true", Fault("crash")), HasSubstr("inconclusive: the test passed before any fault"));
   EXPECT_THAT(verdict(asks + "echo wrong; exit 3"),
               AllOf(HasSubstr("assertions: c0 fails the test"), HasSubstr("wrong")));

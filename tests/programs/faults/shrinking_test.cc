@@ -149,6 +149,8 @@ TEST_F(ShrinkingPrograms, AStatedOperationIsCheckedAndIndependentOfTheSeed) {
 
   auto& request = *file.mutable_requests()->mutable_request(0);
   request.set_key(2);
+  EXPECT_THAT(tools::TryPrograms(file, {}).status.ToString(), HasSubstr("want another number than workload.keys"));
+  file.clear_tests_promises();
   EXPECT_THAT(tools::TryPrograms(file, {}).status.ToString(), HasSubstr("want a number below workload.keys"));
   request.set_operation("erase");
   EXPECT_THAT(tools::TryPrograms(file, {}).status.ToString(), HasSubstr("want read or write"));

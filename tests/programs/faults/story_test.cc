@@ -34,23 +34,22 @@ class Stories : public testing::Test, public harness::Workspace {
   static std::string PowerFailure(const std::string& when) {
     return "faults { kind: 'crash' " + when + " lasts: '2s' params { key: 'keeps' value: 'synced' } }";
   }
-  std::string FindEarlyReply(const std::string& more = "") const {
-    return Find("early_reply", PowerFailure("when: 'SyncBegan \\'0\\' #3 +5ms'") + more);
-  }
+  // Key 0 keeps the first write, and the others go to key 2.
+  std::string FindEarlyReply() const { return Find("early_reply", PowerFailure("when: 'SyncBegan \\'2\\' #2 +5ms'")); }
   std::string Told(const std::string& command) const { return Exits(0, command + " s.seed --allow-programs"); }
 };
 
 TEST_F(Stories, AReplyBeforeTheSyncIsToldInOrder) {
   const auto tells =
-      AllOf(ContainsRegex("\\* c0 writes key 0 = [0-9]+ at n0\n.*n0 writes bytes 0..24 of 0\n"
-                          ".*n0 sends c0 \"[0-9]+\"\n.*n0 begins a sync of 0\n.*\\* c0 gets ok\n.*n0 loses power\n"
-                          ".*n0 loses bytes 0..24 of 0 \\(written at [0-9.]+ s, sync not finished\\)\n"
-                          ".*n0 starts\n.*\\* c0 reads key 0 at n0\n.*\\* c0 gets [0-9]+\n.*left out .* requests"),
+      AllOf(ContainsRegex("\\* c0 writes key 2 = [0-9]+ at n0\n.*n0 writes bytes 0..24 of 2\n"
+                          ".*n0 sends c0 \"[0-9]+\"\n.*n0 begins a sync of 2\n.*\\* c0 gets ok\n.*n0 loses power\n"
+                          ".*n0 loses bytes 0..24 of 2 \\(written at [0-9.]+ s, sync not finished\\)\n"
+                          ".*n0 starts\n.*\\* c0 reads key 2 at n0\n.*\\* c0 gets [0-9]+\n.*left out .* requests"),
             Not(ContainsRegex(kEngineWords)));
   EXPECT_THAT(FindEarlyReply(), tells);
   EXPECT_THAT(Told("explain"), tells);
   EXPECT_THAT(Told("explain --format json"),
-              HasSubstr(R"("kind":"loss","nodes":["n0"],"file":"0","offset":"0","size":"24")"));
+              HasSubstr(R"("kind":"loss","nodes":["n0"],"file":"2","offset":"0","size":"24")"));
   EXPECT_THAT(Told("explain --verbose"),
               AllOf(HasSubstr("c0 connects to n0:7000\n"), HasSubstr("n0 accepts a connection from c0:"),
                     HasSubstr("n0 closes its connection to c0:"), HasSubstr("(lost: the receiver is down)"),
@@ -61,17 +60,18 @@ TEST_F(Stories, AFailedWriteIsShownWithTheReadOfItsValue) {
   Find("correct", "", 0);
   Exits(1, "run s.txtpb --save s.seed --allow-programs --set \"workload.client.command='" GUESTS
            "/register_store' client denies\"");
-  EXPECT_THAT(Told("explain"), ContainsRegex("\\* c0 writes key 0.*\\* c0 reads key 0.*or its write failed"));
+  EXPECT_THAT(Told("explain"), ContainsRegex("\\* c0 writes key 2.*\\* c0 reads key 2.*or its write failed"));
 }
 
 TEST_F(Stories, ALossSaysHowFarItsSyncHadCome) {
   const std::string failure = PowerFailure("when: 'Replied \\'write\\' #3'");
   EXPECT_THAT(Find("no_file_sync", failure), AllOf(HasSubstr(" s, not synced)"), HasSubstr("* c0 gets no value\n")));
-  EXPECT_THAT(Find("no_directory_sync", failure), HasSubstr("n0 loses the rename of new to 0\n"));
+  EXPECT_THAT(Find("no_directory_sync", failure), HasSubstr("n0 loses the rename of new to 2\n"));
 }
 
 TEST_F(Stories, ManyFaultsDoNotCrowdOutTheLoss) {
-  FindEarlyReply("faults { kind: 'clock_step' every: '20ms' lasts: '5ms' }");
+  Find("early_reply",
+       PowerFailure("when: 'Replied \\'write\\' #3'") + "faults { kind: 'clock_step' every: '20ms' lasts: '5ms' }");
   const std::string text = Told("explain");
   EXPECT_LE(std::ranges::count(text, '\n'), 34);
   EXPECT_THAT(text, ContainsRegex("loses bytes.*left out +[0-9]+ faults"));
@@ -84,7 +84,7 @@ TEST_F(Stories, EveryPictureUsesTheSameWords) {
     std::string picture = Read("picture");
     std::ranges::replace(picture, '\0', ' ');
     EXPECT_THAT(picture.substr(0, picture.find("use strict")),
-                AllOf(HasSubstr("n0 loses bytes 0..24 of 0"), Not(ContainsRegex(kEngineWords))))
+                AllOf(HasSubstr("n0 loses bytes 0..24 of 2"), Not(ContainsRegex(kEngineWords))))
         << format;
   }
 }

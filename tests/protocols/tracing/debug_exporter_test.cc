@@ -78,7 +78,7 @@ std::string ErrorOf(const std::string& text) { return std::string(ParseTraces("t
 
 TEST(DebugExporter, ReadsEveryFieldUnderAnyPrefix) {
   for (const std::string prefix : {"", "otel-1  | ", "\x1b[36motel-1  | \x1b[0m", "Mar 02 10:00:01 host otelcol[7]: "})
-    EXPECT_EQ(SpansOf(prefix + absl::StrReplaceAll(kLog, {{"\n", "\n" + prefix}})), SpansOf(kOtlp)) << prefix;
+    EXPECT_EQ(SpansOf(absl::StrReplaceAll(kLog, {{"\n", "\n" + prefix}}).insert(0, prefix)), SpansOf(kOtlp)) << prefix;
 }
 
 TEST(DebugExporter, SkipsTheLinesOfOtherContainers) {
