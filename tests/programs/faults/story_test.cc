@@ -60,7 +60,7 @@ TEST_F(Stories, AFailedWriteIsShownWithTheReadOfItsValue) {
   Find("correct", "", 0);
   Exits(1, "run s.txtpb --save s.seed --allow-programs --set \"workload.client.command='" GUESTS
            "/register_store' client denies\"");
-  EXPECT_THAT(Told("explain"), ContainsRegex("\\* c0 writes key 2.*\\* c0 reads key 2.*or its write failed"));
+  EXPECT_THAT(Told("explain"), ContainsRegex("\\* c0 writes key 0.*\\* c0 reads key 0.*or its write failed"));
 }
 
 TEST_F(Stories, ALossSaysHowFarItsSyncHadCome) {

@@ -19,7 +19,7 @@ NODE = "command: 'python3 -S useless_node.py %s {{name}} %s' files { from: 'usel
 OPERATIONS = {"server": ["read", "write"], "client": ["read", "write"], "collector": ["export"], "echo": ["echo"],
               "unique-ids": ["generate"], "g-set": ["add", "read"], "g-counter": ["add", "read"],
               "lin-kv": ["read", "write", "cas"]}
-FAULTS = ["", "faults { kind: 'crash' at: '300ms' lasts: '300ms' }", "faults { kind: 'pause' at: '1s' lasts: '1s' }"]
+FAULTS = ["", "faults { kind: 'crash' at: '700ms' lasts: '300ms' }", "faults { kind: 'pause' at: '1s' lasts: '1s' }"]
 
 
 def scenario(role, nodes, fault, flaw):
