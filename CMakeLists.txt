@@ -105,7 +105,7 @@ function(faultline_proto target)
   target_link_libraries(${target} PUBLIC protobuf::libprotobuf)
 endfunction()
 faultline_proto(faultline_otlp_proto protocols/tracing/otlp.proto)
-faultline_proto(faultline_scenario_proto scenarios/scenario.proto)
+faultline_proto(faultline_scenario_proto scenarios/scenario.proto scenarios/roots/roots.proto)
 faultline_proto(faultline_fuzz_proto tools/fuzzing/fuzz.proto)
 
 add_library(faultline_options INTERFACE)
@@ -145,6 +145,7 @@ file(GLOB FAULTS CONFIGURE_DEPENDS sim/faults/*.cc)
 faultline_fault_table(${PROJECT_BINARY_DIR}/fault_table.cc ${FAULTS})
 add_library(faultline_sim STATIC ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
 target_link_libraries(faultline_sim PUBLIC faultline_core)
+include(tools/cmake/libraries.cmake)
 include(sim/programs/kernel.cmake)
 
 # The checkers of histories and the catalogue, which a program may link without the shipped invariants.
@@ -177,6 +178,12 @@ add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}
 target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_consistency faultline_scenario_proto)
 include(tools/cmake/yaml.cmake)
 include(tools/cmake/nghttp2.cmake)
+if(FAULTLINE_TRACES)
+  faultline_optional_libraries(faultline_scenarios ARCHIVES "images and packs" HEADERS archive.h nettle/sha2.h zstd.h zlib.h
+    LIBRARIES archive nettle zstd z PACKAGES libarchive-dev nettle-dev libzstd-dev zlib1g-dev)
+else()
+  target_compile_definitions(faultline_scenarios PRIVATE FAULTLINE_WITHOUT_ARCHIVES)
+endif()
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc tools/shrinking/*/*.cc)
@@ -237,7 +244,8 @@ function(faultline_static_program name)
   target_link_libraries(${name} PRIVATE ${ABSL_ARCHIVES} ${arg_LIBRARIES} libprotobuf.a libz.a -Wl,--end-group)
 endfunction()
 if(ABSL_ARCHIVE AND LINUX)
-  faultline_static_program(faultline_static OBJECTS bindings invariants tools main LIBRARIES ${YAML_LIBRARY} ${NGHTTP2_LIBRARY}
+  get_property(OWN_COPIES GLOBAL PROPERTY FAULTLINE_OWN_COPIES)
+  faultline_static_program(faultline_static OBJECTS bindings invariants tools main LIBRARIES ${OWN_COPIES}
     PARTS scenarios protocols consistency tracer sim core fuzz_proto scenario_proto otlp_proto)
   faultline_reads_zstd(faultline_static)
   faultline_static_program(faultline_node_static OBJECTS node_objects PARTS runtime protocols core otlp_proto)

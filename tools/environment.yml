@@ -18,6 +18,9 @@ dependencies:
   - cli11
   - yaml-cpp
   - libnghttp2
+  - libarchive
+  - nettle
+  - libcapstone
   - zlib
   - zstd
   - libseccomp

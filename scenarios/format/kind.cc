@@ -10,6 +10,7 @@
 #include "scenarios/format/text.h"
 #include "scenarios/format/tokens.h"
 #include "scenarios/program_name.h"
+#include "scenarios/roots/pack.h"
 #include "scenarios/scenario.pb.h"
 
 namespace scenarios {
@@ -79,6 +80,7 @@ struct Beginning {
 
 Beginning BeginningOf(const std::string& path) {
   const std::string bytes = ReadBeginning(path, kBeginning);
+  if (HasEnding(path, kPackEnding) && !core::UnpackingCommand(bytes).empty()) return {FileKind::kSeedFile, ""};
   return {KindOf(core::ReadSavedText(bytes)), core::UnpackingCommand(bytes)};
 }
 

@@ -74,15 +74,18 @@ struct TracesPlan {
   std::shared_ptr<const collector::tiers::Topology> topology{};  // null: no tiers
 };
 
+struct Pack;  // scenarios/roots/pack.h
+
 // Where a scenario's text came from.
 struct Origin {
-  std::string name;                  // the scenario's name: the stem of its file
-  std::string file;                  // for messages
-  std::string folder;                // the base of a relative traces.source
-  bool own_input = false;            // a seed file or --traces supplies the traces, so traces.source is only a name
-  std::string variant{};             // empty: the scenario itself
-  bool built_in = false;             // the files of its programs are embedded too
-  std::uint32_t kernel_edition = 0;  // that a seed file names for its programs; 0: the newest
+  std::string name;                    // the scenario's name: the stem of its file
+  std::string file;                    // for messages
+  std::string folder;                  // the base of a relative traces.source
+  bool own_input = false;              // a seed file or --traces supplies the traces, so traces.source is only a name
+  std::string variant{};               // empty: the scenario itself
+  bool built_in = false;               // the files of its programs are embedded too
+  std::uint32_t kernel_edition = 0;    // that a seed file names for its programs; 0: the newest
+  std::shared_ptr<const Pack> pack{};  // it takes the place of all real files
 };
 
 // The default of run.settle.

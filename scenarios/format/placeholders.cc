@@ -52,17 +52,21 @@ std::vector<std::uint32_t> VersionOf(const std::string& name) {
 
 // "/opt/db/*/bin/server" gives "/opt/db/17/bin", if 17 is the highest version that has the file. If none has it, the
 // star stays: the scenario then loads, and its program is not installed.
-std::optional<std::string> FolderOfNewest(std::string_view pattern) {
+std::optional<std::string> FolderOfNewest(std::string_view pattern, const sim::programs::Root* own_root) {
   namespace fs = std::filesystem;
   constexpr std::string_view kVersion = "/*/";
   const std::size_t star = pattern.find(kVersion);
   if (!pattern.starts_with('/') || star == pattern.npos) return std::nullopt;
   std::pair<std::vector<std::uint32_t>, fs::path> newest{{}, pattern};
-  std::error_code error, ignored;
-  for (fs::directory_iterator entry(pattern.substr(0, star + 1), error), end; entry != end; entry.increment(error)) {
-    const std::vector<std::uint32_t> version = VersionOf(entry->path().filename());
-    const fs::path file = entry->path() / fs::path(pattern.substr(star + kVersion.size())).relative_path();
-    if (!version.empty() && fs::exists(file, ignored)) newest = std::max(newest, {version, file});
+  const sim::programs::Root machine, &root = own_root == nullptr ? machine : *own_root;
+  const fs::path folder = pattern.substr(0, star + 1);
+  if (root.Follow(folder.string()).kind != sim::programs::RootFile::Kind::kFolder) return newest.second.parent_path();
+  for (const auto& [name, kind] : root.List(root.Resolve(folder.string()))) {
+    const std::vector<std::uint32_t> version = VersionOf(name);
+    const fs::path file = folder / name / fs::path(pattern.substr(star + kVersion.size())).relative_path();
+    // A packed run may have used only the file's neighbours.
+    const fs::path needed = root.is_packed ? file.parent_path() : file;
+    if (!version.empty() && root.Follow(needed.string()).exists()) newest = std::max(newest, {version, file});
   }
   return newest.second.parent_path().string();
 }
@@ -170,7 +174,8 @@ class Expander {
     if (placeholder == "scenario") return std::string(sim::programs::kScenarioFolder);
     if (placeholder == "backend" && viewpoint_.has_backend) return Property("address", viewpoint_.members);
     if (std::string_view digits = placeholder; TakeWord(digits) == "bytes") return core::DecodeHex(digits);
-    if (std::string_view pattern = placeholder; TakeWord(pattern) == "newest") return FolderOfNewest(pattern);
+    if (std::string_view pattern = placeholder; TakeWord(pattern) == "newest")
+      return FolderOfNewest(pattern, viewpoint_.root.get());
     const std::size_t dot = placeholder.find('.');
     if (dot == placeholder.npos) return Property(placeholder, node);
     const std::optional<std::uint32_t> other = NodeNamed(placeholder.substr(0, dot));

@@ -34,6 +34,7 @@ struct Viewpoint {
   bool has_backend = false;
   std::vector<core::Parameter> variables{};
   sim::programs::Ip first_ip = sim::programs::kFirstIp;
+  std::shared_ptr<const sim::programs::Root> root{};  // null: this machine's
 
   [[nodiscard]] std::uint32_t first_client() const { return members + (has_backend ? 1 : 0); }
 };

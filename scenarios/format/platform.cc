@@ -11,7 +11,9 @@
 
 #include "absl/strings/str_replace.h"
 #include "scenarios/format/checkout.h"
+#include "scenarios/format/input_lines.h"
 #include "scenarios/format/program_trust.h"
+#include "scenarios/roots/pack.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 
@@ -46,10 +48,11 @@ class Installation {
     if (!problem.empty()) return reader.Problem(field + ".command", problem);
     for (int i = 0; i < program_.needs_size(); ++i) {
       const std::filesystem::path path = Beside(Rebased(program_.needs(i), "{{scenario}}", "."));
-      if (PathExists(path)) continue;
+      if (IsInRoot(program_.needs(i)) ? machine_.root->Follow(program_.needs(i)).exists() : PathExists(path)) continue;
       return reader.Problem(FieldReader::Element(field + ".needs", i), "no such file: " + path.string() + Advice());
     }
     if (scenario_.origin.built_in || scenario_.plan.windows) return;  // it has run before
+    if (program_.command().empty()) return;
     for (const std::string& word : machine_.command) {
       const std::string path = word.substr(word.find('=') + 1);
       if (!IsInputBeside(path)) continue;
@@ -59,9 +62,11 @@ class Installation {
 
  private:
   [[nodiscard]] std::string CommandProblem() const {
-    const std::string& command = machine_.command.front();
+    std::string command = machine_.command.front();
+    if (command.find('/') != std::string::npos) command = std::filesystem::path(machine_.working_folder) / command;
     if (command.starts_with('/')) {
       if (CanRun(command)) return "";
+      if (IsInRoot(command)) return "the root " + machine_.root->name + " has no executable file " + command;
       const std::string real = Real(command);
       return PathExists(real) ? real + " is not an executable file; use chmod +x, or name its interpreter first"
                               : "no such program: " + real + Advice();
@@ -74,6 +79,7 @@ class Installation {
     for (std::string folder; std::getline(folders, folder, ':');) {
       if (CanRun(std::filesystem::path(sim::programs::kNodeFolder) / folder / command)) return "";
     }
+    if (machine_.root) return "the root " + machine_.root->name + " has no program " + command + " in " + search;
     const bool is_near = machine_.files.contains(command) || IsExecutableFile(Beside(command));
     if (is_near && program_.package().empty()) return command + " is not in the PATH of programs; write ./" + command;
     if (!program_.package().empty()) return command + " is not installed" + Advice();
@@ -81,7 +87,12 @@ class Installation {
   }
 
   [[nodiscard]] bool CanRun(const std::string& path) const {
-    return IsOwnFile(Rebased(path, sim::programs::kNodeFolder, ".")) || IsExecutableFile(Real(path));
+    return IsOwnFile(Rebased(path, sim::programs::kNodeFolder, ".")) ||
+           (IsInRoot(path) ? machine_.root->Follow(path).is_executable : IsExecutableFile(Real(path)));
+  }
+
+  [[nodiscard]] bool IsInRoot(const std::string& path) const {
+    return machine_.root && path.starts_with('/') && Real(path) == path;
   }
   [[nodiscard]] bool IsOwnFile(const std::filesystem::path& path) const {
     return machine_.files.contains(path.lexically_normal().string());
@@ -116,7 +127,6 @@ std::string ProcessorModel() {
   return Printable(values["model name"] + " (family " + values["cpu family"] + ", model " + values["model"] + ")");
 }
 
-// The real kernel chooses the addresses of mappings.
 std::string KernelRelease() {
   utsname name{};
   ::uname(&name);
@@ -146,7 +156,7 @@ std::string HashOfFile(const std::string& path) {
 }
 
 absl::Status CheckInstalled(const LoadedScenario& scenario) {
-  if (!scenario.plan.programs) return absl::OkStatus();
+  if (!scenario.plan.programs || scenario.origin.pack) return absl::OkStatus();
   const Locations unknown{scenario.origin.file, {}};
   FieldReader reader(scenario.where.file.empty() ? unknown : scenario.where,
                      scenario.where.where.contains("scenario") ? "scenario." : "");
@@ -166,6 +176,7 @@ absl::Status CheckInstalled(const LoadedScenario& scenario) {
 std::vector<std::string> InputsOfPrograms(const LoadedScenario& scenario) {
   std::vector<std::string> inputs = scenario.copied;
   if (!scenario.plan.programs) return inputs;
+  inputs.insert(inputs.end(), scenario.plan.programs->root_paths.begin(), scenario.plan.programs->root_paths.end());
   for (const sim::programs::MachinePlan& machine : scenario.plan.programs->machines) {
     for (const std::string& word : machine.command) {
       std::string path =
@@ -182,26 +193,41 @@ Platform PlatformOf(const sim::Plan& plan, const sim::Report& report) {
   platform.set_processor(ProcessorModel() + " under Linux " + KernelRelease());
   platform.set_scenario_folder(Printable(folder));
   platform.set_kernel(plan.programs->machines.front().kernel.edition);
-  for (const std::string& path : report.programs->loaded) {
+  std::map<std::pair<std::string, std::string>, std::string> code;
+  for (const InputLine& line : InputLinesOf(report.programs->inputs)) {
+    platform.add_inputs(line.Text());
+    if (line.is_code)
+      code[{line.root, line.root.empty() ? Rebased(line.path, folder, sim::programs::kScenarioFolder) : line.path}] =
+          line.answer;
+  }
+  for (const auto& [place, hash] : code) {
     faultline::scenarios::LoadedFile& file = *platform.add_files();
-    file.set_path(Printable(Rebased(path, folder, sim::programs::kScenarioFolder)));
-    file.set_hash(HashOfFile(path));
+    file.set_path(Printable(place.second));
+    file.set_hash(hash);
+    file.set_root(Printable(place.first));
   }
   return platform;
 }
 
 Platform PlatformOf(const LoadedScenario& scenario, const sim::Report& report) {
   Platform platform = PlatformOf(scenario.plan, report);
+  if (scenario.origin.pack) {
+    platform.set_pack(scenario.origin.pack->path);
+    platform.set_configuration(HashOfConfiguration(scenario.proto, ""));
+    return platform;
+  }
   std::error_code ignored;
   const std::filesystem::path folder =
       std::filesystem::canonical(scenario.origin.folder.empty() ? "." : scenario.origin.folder, ignored);
   for (const std::string& source : SourcesOfCopies(scenario.proto, folder)) {
     platform.set_scenario_folder(Printable(folder.string()));
-    if (report.programs->loaded.contains(folder / source)) continue;
+    const std::string path = Printable((std::filesystem::path(sim::programs::kScenarioFolder) / source).string());
+    if (std::ranges::count(platform.files(), path, &faultline::scenarios::LoadedFile::path) > 0) continue;
     faultline::scenarios::LoadedFile& file = *platform.add_files();
-    file.set_path(Printable((std::filesystem::path(sim::programs::kScenarioFolder) / source).string()));
+    file.set_path(path);
     file.set_hash(HashOfFile(folder / source));
   }
+  if (HasRoots(scenario.proto)) platform.set_scenario_folder(Printable(folder.string()));
   const std::string checkout = Printable(CheckoutOf(folder).string());
   const std::string text = PrintText(scenario.proto);
   if (!platform.scenario_folder().empty() || text.find(checkout + "/") != std::string::npos)
@@ -216,14 +242,15 @@ std::string PlatformDifference(const Platform& recorded, const Platform& now) {
   if (recorded.processor() != now.processor())
     differences.push_back("the machine was " + recorded.processor() + " and is " + now.processor());
   std::map<std::string, std::string> hashes;
-  for (const auto& file : recorded.files()) hashes[file.path()] = file.hash();
+  for (const auto& file : recorded.files()) hashes[PathInRoot(file.root(), file.path())] = file.hash();
   for (const auto& file : now.files()) {
-    const auto then = hashes.extract(file.path());
+    const std::string path = PathInRoot(file.root(), file.path());
+    const auto then = hashes.extract(path);
     // Up to 0.2.0, seed files recorded neither the configuration nor the data files beside the scenario.
     const bool is_unknown = recorded.configuration().empty() && !now.configuration().empty() &&
                             file.path().starts_with(sim::programs::kScenarioFolder);
-    if (!then && !is_unknown) new_files.push_back(file.path());
-    if (then && then.mapped() != file.hash()) differences.push_back(file.path() + " has changed");
+    if (!then && !is_unknown) new_files.push_back(path);
+    if (then && then.mapped() != file.hash()) differences.push_back(path + " has changed");
   }
   for (const auto& [path, hash] : hashes) differences.push_back(path + " is no longer loaded");
   for (const std::string& path : new_files) differences.push_back(path + " is new");

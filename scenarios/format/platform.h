@@ -1,7 +1,7 @@
 // Platform: the parts of the real machine on which a run of programs depends.
 //
-// These are the programs and libraries that it loads, the real kernel, and the processor model, by which libraries
-// choose their code. The hashes detect an upgrade or a rebuild. They are not cryptographic.
+// These are the files that it reads. Under early editions of the simulated kernel, they are also the real kernel and
+// the processor model. The hashes detect an upgrade or a rebuild. They are not cryptographic.
 #pragma once
 
 #include <string>

@@ -10,6 +10,8 @@
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/program_variables.h"
+#include "scenarios/roots/image.h"
+#include "scenarios/roots/pack.h"
 
 namespace scenarios {
 namespace {
@@ -25,18 +27,24 @@ std::string NormalPath(const std::string& path) { return std::filesystem::path(p
 bool LiesBelow(const std::string& path, std::string_view folder) { return path.starts_with(std::string(folder) + "/"); }
 
 // faultline-node is built and packed with faultline, in a folder that the PATH of programs may lack.
-std::string PathOfCompanion(const std::string& program) {
-  if (program != "faultline-node") return program;
+std::string PathOfCompanion(const std::string& program, const sim::programs::Root* root) {
+  if (program != "faultline-node" || (root != nullptr && !root->name.empty())) return program;
   std::error_code unknown;
-  const std::filesystem::path folder = std::filesystem::path(core::os::ProgramPath()).parent_path();
+  std::filesystem::path folder = root != nullptr ? "" : std::filesystem::path(core::os::ProgramPath()).parent_path();
+  if (root != nullptr) {
+    for (const auto& [path, file] : root->index) {
+      if (path.ends_with("/" + program) && file.exists()) folder = sim::programs::FolderAbove(path);
+    }
+  }
   const std::string searched = ":" + std::string(sim::programs::kDefaultPath) + ":";
   if (folder.empty() || absl::StrContains(searched, ":" + folder.string() + ":")) return program;
-  return std::filesystem::exists(folder / program, unknown) ? (folder / program).string() : program;
+  return root != nullptr || std::filesystem::exists(folder / program, unknown) ? (folder / program).string() : program;
 }
 
 class MachineReader {
  public:
-  MachineReader(Viewpoint viewpoint, FieldReader& reader) : viewpoint_(std::move(viewpoint)), reader_(reader) {}
+  MachineReader(Viewpoint viewpoint, const Origin& origin, FieldReader& reader)
+      : viewpoint_(std::move(viewpoint)), origin_(origin), reader_(reader) {}
 
   // Reads the next node.
   void Add(const std::string& field, const Program& program, const std::vector<core::Parameter>& changes = {}) {
@@ -44,11 +52,14 @@ class MachineReader {
     viewpoint_.variables = VariablesOf(program);
     for (const core::Parameter& change : changes) Change(field, program, change);
     hosts_.push_back({HostName(viewpoint_)});
+    ReadRoot(field + ".root", program);
     ReadList(field + ".env", program.env(), &MachineReader::AddVariable);
     ReadList(field + ".volumes", program.volumes(), &MachineReader::AddVolume);
     ReadList(field + ".aliases", program.aliases(), &MachineReader::AddAlias);
     for (int i = 0; i < program.files_size(); ++i) AddFile(FieldReader::Element(field + ".files", i), program.files(i));
-    machines_.back().command = ReadCommand(field + ".command", program.command());
+    if (!program.command().empty() || (!viewpoint_.root && !wrong_.contains(field + ".root")))
+      machines_.back().command = ReadCommand(field + ".command", program.command());
+    if (viewpoint_.root) AddDefaultsOfImage(field, viewpoint_.root->settings, program.command().empty());
     if (viewpoint_.node < viewpoint_.members) AddOperator(field, program);
     ++viewpoint_.node;
   }
@@ -64,9 +75,45 @@ class MachineReader {
     for (MachinePlan& machine : machines_) machine.hosts = hosts_;
     to.machines = std::move(machines_);
     to.operators = std::move(operators_);
+    to.root_paths.assign(root_paths_.begin(), root_paths_.end());
   }
 
  private:
+  // A fault may choose another value of a variable. An error in that root must not wait for it.
+  void ReadRoot(const std::string& field, const Program& program) {
+    viewpoint_.root = machines_.back().packed = origin_.pack ? origin_.pack->RootNamed("") : nullptr;
+    for (int i = 0; i < program.variables_size(); ++i) {
+      if (!absl::StrContains(program.root(), program.variables(i).key())) continue;
+      for (std::string value : program.variables(i).values()) {
+        std::swap(value, viewpoint_.variables[i].value);
+        OpenRoot(field, program.root());
+        std::swap(value, viewpoint_.variables[i].value);
+      }
+    }
+    machines_.back().root = viewpoint_.root = OpenRoot(field, program.root());
+  }
+
+  std::shared_ptr<const sim::programs::Root> OpenRoot(const std::string& field, const std::string& typed) {
+    std::string name = ExpandString(field, typed);
+    if (typed.starts_with("{{scenario}}") && !name.empty()) name.replace(0, sim::programs::kScenarioFolder.size(), ".");
+    if (origin_.pack) return origin_.pack->RootNamed(name);
+    if (name.empty()) return nullptr;
+    const auto root = roots::OpenRoot(name, origin_.folder);
+    if (!root.ok()) Problem(field, std::string(root.status().message()));
+    root_paths_.insert(roots::PathOfRoot(name, origin_.folder));
+    return root.value_or(nullptr);
+  }
+
+  // A later variable replaces an earlier one of the same name.
+  void AddDefaultsOfImage(const std::string& field, const sim::programs::ImageSettings& image, bool needs_command) {
+    MachinePlan& machine = machines_.back();
+    machine.environment.insert(machine.environment.begin(), image.environment.begin(), image.environment.end());
+    if (!needs_command) return;
+    if (image.command.empty()) Problem(field + ".command", "want a command, since the root supplies none");
+    machine.command = image.command;
+    machine.working_folder = image.working_folder;
+  }
+
   // Only a declared value, since the user has trusted no other.
   void Change(const std::string& field, const Program& program, const core::Parameter& change) {
     const auto variable = std::ranges::find(program.variables(), change.key, &Program::Variable::key);
@@ -172,7 +219,7 @@ class MachineReader {
       const bool is_own = machines_.back().files.contains(path);
       program = std::string(is_own ? sim::programs::kNodeFolder : sim::programs::kScenarioFolder) + "/" + path;
     }
-    program = PathOfCompanion(program);
+    program = PathOfCompanion(program, viewpoint_.root.get());
     return *std::move(words);
   }
 
@@ -200,11 +247,12 @@ class MachineReader {
   }
 
   Viewpoint viewpoint_;
+  const Origin& origin_;
   FieldReader& reader_;
   std::vector<MachinePlan> machines_;
   std::vector<sim::programs::OperatorPlan> operators_;
   std::vector<std::vector<std::string>> hosts_;
-  std::set<std::string> wrong_;
+  std::set<std::string> wrong_, root_paths_;
   std::size_t bytes_left_ = kMostExpandedBytes;
 };
 
@@ -266,13 +314,13 @@ bool NeedsScenarioFolder(const Scenario& scenario, const ProgramsPlan& plan) {
 }
 
 absl::StatusOr<sim::programs::MemberPlan> ReviseMember(const faultline::scenarios::Cluster& cluster,
-                                                       Viewpoint viewpoint,
+                                                       const Origin& origin, Viewpoint viewpoint,
                                                        const std::vector<core::Parameter>& changes) {
   int group = 0;
   while (viewpoint.node >= viewpoint.groups[group].first + viewpoint.groups[group].nodes) ++group;
   const Locations nowhere;
   FieldReader reader(nowhere, "");
-  MachineReader machines(std::move(viewpoint), reader);
+  MachineReader machines(std::move(viewpoint), origin, reader);
   machines.Add(ProgramField(group), cluster.programs(group), changes);
   ProgramsPlan revised;
   std::move(machines).Finish(revised);
@@ -291,9 +339,10 @@ sim::programs::Ip FirstIpOf(const faultline::scenarios::Cluster& cluster) {
   return cluster.kernel().addresses() == "private" ? sim::programs::kFirstPrivateIp : sim::programs::kFirstIp;
 }
 
-void ReadMachines(const Scenario& scenario, const sim::Plan& plan, FieldReader& reader, ProgramsPlan& to) {
+void ReadMachines(const Scenario& scenario, const Origin& origin, const sim::Plan& plan, FieldReader& reader,
+                  ProgramsPlan& to) {
   const bool has_backend = scenario.has_traces() || to.services;
-  MachineReader machines({to.groups, plan.nodes, 0, has_backend, {}, FirstIpOf(scenario.cluster())}, reader);
+  MachineReader machines({to.groups, plan.nodes, 0, has_backend, {}, FirstIpOf(scenario.cluster())}, origin, reader);
   for (int i = 0; i < scenario.cluster().programs_size(); ++i) {
     for (std::uint32_t k = 0; k < to.groups[static_cast<std::size_t>(i)].nodes; ++k)
       machines.Add(ProgramField(i), scenario.cluster().programs(i));
@@ -305,16 +354,18 @@ void ReadMachines(const Scenario& scenario, const sim::Plan& plan, FieldReader& 
     machines.Add(kClientField, scenario.workload().client());
   if (scenario.workload().has_test()) machines.Add(kTestField, scenario.workload().test());
   std::move(machines).Finish(to);
-  to.revise = [cluster = scenario.cluster(), groups = to.groups, members = plan.nodes, traces = has_backend](
+  to.revise = [cluster = scenario.cluster(), origin, groups = to.groups, members = plan.nodes, traces = has_backend](
                   std::uint32_t member, const std::vector<core::Parameter>& changes) {
-    return ReviseMember(cluster, {groups, members, member, traces, {}, FirstIpOf(cluster)}, changes);
+    return ReviseMember(cluster, origin, {groups, members, member, traces, {}, FirstIpOf(cluster)}, changes);
   };
 }
 
-void ShareScenarioFolder(const Scenario& scenario, const std::string& folder, ProgramsPlan& plan) {
+void ShareScenarioFolder(const Scenario& scenario, const Origin& origin, ProgramsPlan& plan) {
   if (!NeedsScenarioFolder(scenario, plan)) return;
   std::error_code ignored;
-  const std::string real = std::filesystem::canonical(folder.empty() ? "." : folder, ignored).string();
+  const std::string real =
+      origin.pack ? std::string(sim::programs::kScenarioFolder)
+                  : std::filesystem::canonical(origin.folder.empty() ? "." : origin.folder, ignored).string();
   for (MachinePlan& machine : plan.machines) machine.scenario_folder = real;
 }
 

@@ -130,7 +130,9 @@ std::vector<std::string> OperatorCommandsOf(const Program& program) {
 }
 
 std::string RefusalOf(const Program& program) {
-  std::string text = "runs " + Undisguised(program.command());
+  const bool is_of_image = program.command().empty() && !program.root().empty();
+  std::string text = "runs " + (is_of_image ? "its image's command" : Undisguised(program.command()));
+  if (!program.root().empty()) text += " in the root " + Undisguised(program.root());
   for (const std::string& command : OperatorCommandsOf(program)) text += ", and " + Undisguised(command);
   for (const std::string& variable : program.env()) text += ", env " + Undisguised(variable);
   for (const Program::Variable& variable : program.variables()) {
@@ -216,6 +218,31 @@ void PreferSources(Scenario& scenario, const std::string& folder) {
       file.set_template_(file.was_template());
     }
   }
+}
+
+absl::StatusOr<bool> ReplaceCopies(Scenario& scenario, const std::string& name, const std::string& path) {
+  const auto is_meant = [&](const std::string& other) { return !other.empty() && ("/" + other).ends_with("/" + name); };
+  std::set<std::string> replaced;
+  for (const ProgramBlock& block : BlocksOf(scenario)) {
+    for (Program::File& file : *block.program->mutable_files()) {
+      const std::string source = file.was_from() + file.was_template();
+      if (!is_meant(source) && !is_meant(file.path())) continue;
+      const bool is_verbatim = !file.was_from().empty();
+      const absl::StatusOr<std::string> contents = (is_verbatim ? ReadFile : ReadTextFile)(path, kMostBytesOfCopy);
+      if (!contents.ok()) return contents.status();
+      file.set_text(is_verbatim ? AsLiteralText(*contents) : AsFileText(*contents));
+      replaced.insert(source.empty() ? file.path() : source);
+    }
+  }
+  if (replaced.size() > 1)
+    return absl::InvalidArgumentError("want PATH=FILE with one of " + absl::StrJoin(replaced, ", "));
+  return !replaced.empty();
+}
+
+bool HasRoots(const Scenario& scenario) {
+  const auto has_one = [](const Program& program) { return !program.root().empty(); };
+  return std::ranges::any_of(scenario.cluster().programs(), has_one) || has_one(scenario.workload().client()) ||
+         has_one(scenario.workload().test());
 }
 
 Trust AdmitPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader, std::vector<std::string>& copied) {

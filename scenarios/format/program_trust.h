@@ -42,5 +42,9 @@ Trust AdmitPrograms(Scenario& scenario, const Origin& origin, FieldReader& reade
 std::set<std::string> SourcesOfCopies(Scenario scenario, const std::string& folder);
 // Makes a seed file's scenario read those sources again, so that a fix of one takes effect.
 void PreferSources(Scenario& scenario, const std::string& folder);
+// Gives the contents of a real file to the copies whose source or path ends with this name. False: there is none.
+absl::StatusOr<bool> ReplaceCopies(Scenario& scenario, const std::string& name, const std::string& path);
+
+bool HasRoots(const Scenario& scenario);
 
 }  // namespace scenarios

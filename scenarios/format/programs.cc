@@ -365,13 +365,13 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   if (trust == Trust::kRefused) return;
   ReadSetUp(scenario, reader, *plan);
   if (plan->has_test && origin.kernel_edition == 0) CheckReadyOfTest(scenario, reader);  // a seed file stays valid
-  ReadMachines(scenario, to.plan, reader, *plan);
+  ReadMachines(scenario, origin, to.plan, reader, *plan);
   ReadThreads(cluster, reader, *plan);
   ReadKernel(scenario, origin.kernel_edition, reader, *plan);
   ReadDate(cluster.kernel().date(), reader, *plan);
   if (scenario.has_traces() || has_services) ReadTracesOfPrograms(scenario, reader, *plan);
   // A seed file chooses the folder, so programs that run without permission get none.
-  if (trust == Trust::kAllowed) ShareScenarioFolder(scenario, origin.folder, *plan);
+  if (trust == Trust::kAllowed) ShareScenarioFolder(scenario, origin, *plan);
   if (!reader.status().ok()) plan->machines.clear();
 }
 

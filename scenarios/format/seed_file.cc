@@ -15,6 +15,7 @@
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/seed_summary.h"
 #include "scenarios/program_name.h"
+#include "scenarios/roots/replacement.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 
@@ -264,7 +265,7 @@ std::string ScenarioFolderOf(const SeedFile& proto, const std::string& file) {
 }
 
 void FindPrograms(SeedFile& file, const std::string& path) {
-  if (!file.has_platform()) return;
+  if (!file.has_platform() || !file.platform().pack().empty()) return;
   MoveToOwnCheckout(file, path);
   PreferSources(*file.mutable_scenario(), ScenarioFolderOf(file, path));
 }
@@ -352,9 +353,9 @@ absl::Status SaveSeedFile(const std::string& path, const SeedFile& file) {
   return WriteFile(path, text);
 }
 
-absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::string& file) {
-  SeedFile proto;
-  Locations where;
+namespace {
+
+absl::Status ParseMessage(std::string_view text, const std::string& file, SeedFile& proto, Locations& where) {
   const absl::Status parsed = Together(where, {ParseText(text, file, proto, where)});
   const absl::Status format = CheckFormat(proto.format(), file);
   if (!parsed.ok() && proto.format() == 0) {
@@ -362,20 +363,54 @@ absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::strin
                                       " run SCENARIO --save FILE` writes one");
   }
   if (!format.ok()) return format;  // a newer format explains any unknown fields, so report it first
-  if (!parsed.ok()) return parsed;
-  FindPrograms(proto, file);
+  return parsed;
+}
 
+absl::StatusOr<LoadedSeed> ResolveWithResult(SeedFile proto, Locations where, const std::string& file,
+                                             std::shared_ptr<const Pack> pack) {
   Expected expected;
   Reader reader(where);
   reader.Read(proto.expected(), expected);
   const absl::Status read = reader.status();
-  absl::StatusOr<LoadedSeed> loaded = Resolve(std::move(proto), std::move(where), file);
+  absl::StatusOr<LoadedSeed> loaded = ResolveIn(std::move(pack), std::move(proto), std::move(where), file);
   if (!loaded.ok() || !read.ok()) return loaded.ok() ? read : loaded.status();
   loaded->expected = std::move(expected);
   return loaded;
 }
 
+}  // namespace
+
+absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::string& file) {
+  SeedFile proto;
+  Locations where;
+  if (absl::Status parsed = ParseMessage(text, file, proto, where); !parsed.ok()) return parsed;
+  FindPrograms(proto, file);
+  return ResolveWithResult(std::move(proto), std::move(where), file, nullptr);
+}
+
+absl::StatusOr<LoadedSeed> LoadPack(const std::string& path, const std::vector<std::string>& replacements) {
+  const absl::StatusOr<std::shared_ptr<const Pack>> opened = OpenPack(path);
+  if (!opened.ok()) return opened.status();
+  const auto pack = std::make_shared<Pack>(**opened);
+  SeedFile proto;
+  Locations where;
+  absl::Status status = ParseMessage(pack->seed_file, Printable(path), proto, where);
+  for (const std::string& typed : replacements) status.Update(ReplaceInPack(typed, *pack, *proto.mutable_scenario()));
+  if (!status.ok()) return status;
+  return ResolveWithResult(std::move(proto), std::move(where), Printable(path), pack);
+}
+
 absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::string& file) {
+  return ResolveIn(nullptr, std::move(proto), std::move(where), file);
+}
+
+absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile proto, Locations where,
+                                     const std::string& file) {
+  if (!pack && !proto.platform().pack().empty()) {
+    const absl::StatusOr<std::shared_ptr<const Pack>> named = OpenPack(proto.platform().pack());
+    if (!named.ok()) return named.status();
+    pack = *named;
+  }
   const std::string& source = proto.scenario().traces().source();
   if (proto.input().empty() && !SourceIsEmbedded(source)) {
     return absl::InvalidArgumentError(
@@ -385,7 +420,8 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
                       .file = file,
                       .folder = ScenarioFolderOf(proto, file),
                       .own_input = !proto.input().empty(),
-                      .kernel_edition = std::max(proto.platform().kernel(), 1U)};
+                      .kernel_edition = std::max(proto.platform().kernel(), 1U),
+                      .pack = std::move(pack)};
   if (origin.kernel_edition > sim::programs::kKernelEdition)
     return absl::InvalidArgumentError(where.Error("platform.kernel", "this edition is newer than this program"));
   absl::StatusOr<LoadedScenario> scenario =
@@ -430,6 +466,7 @@ absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::s
 }
 
 absl::StatusOr<LoadedSeed> LoadSeedFile(const std::string& path) {
+  if (HasEnding(path, kPackEnding)) return LoadPack(path, {});
   const absl::StatusOr<std::string> text = ReadTextFile(path, kMostSeedFileBytes);
   absl::StatusOr<LoadedSeed> loaded = text.ok() ? ParseSeedFile(*text, Printable(path)) : text.status();
   const absl::Status other = loaded.ok() ? absl::OkStatus() : InsteadOfSeedFile(path);
@@ -438,12 +475,16 @@ absl::StatusOr<LoadedSeed> LoadSeedFile(const std::string& path) {
 }
 
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
-  if (const auto checked = LoadSeedFile(path); !checked.ok()) return checked.status();
-  const absl::StatusOr<std::string> text = ReadTextFile(path, kMostSeedFileBytes);
+  const absl::StatusOr<LoadedSeed> checked = LoadSeedFile(path);
+  if (!checked.ok()) return checked.status();
+  const std::shared_ptr<const Pack>& pack = checked->scenario.origin.pack;
+  const absl::StatusOr<std::string> text =
+      HasEnding(path, kPackEnding) ? pack->seed_file : ReadTextFile(path, kMostSeedFileBytes);
   if (!text.ok()) return text.status();
   SeedFile file;
   Locations where;
   if (const absl::Status parsed = ParseText(*text, Printable(path), file, where); !parsed.ok()) return parsed;
+  if (pack) file.mutable_platform()->set_pack(pack->path);
   FindPrograms(file, path);
   if (file.has_platform()) file.mutable_platform()->set_scenario_folder(ScenarioFolderOf(file, path));
   return file;

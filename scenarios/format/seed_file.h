@@ -71,13 +71,19 @@ absl::Status SaveSeedFile(const std::string& path, const LoadedScenario& scenari
                           const std::vector<InputExport>& input, std::string_view version);
 absl::Status SaveSeedFile(const std::string& path, const SeedFile& file);
 
+// The path may also be that of a pack.
 absl::StatusOr<LoadedSeed> LoadSeedFile(const std::string& path);
+// See scenarios/roots/replacement.h.
+absl::StatusOr<LoadedSeed> LoadPack(const std::string& path, const std::vector<std::string>& replacements);
 // Returns the message as written, after the same checks as LoadSeedFile.
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path);
 absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::string& file);
 
 // Loads from a message, for callers that modify seed files. Ignores the recorded result.
 absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::string& file);
+// Likewise, with the files of this pack unless it is null.
+absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile proto, Locations where,
+                                     const std::string& file);
 
 std::string_view OutcomeName(sim::Outcome outcome);
 

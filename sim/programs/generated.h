@@ -10,4 +10,9 @@ extern const std::string_view kVdsoImage;
 extern const std::string_view kSeccompFilter;          // an array of struct sock_filter
 extern const std::array<const char*, 512> kCallNames;  // empty: libseccomp does not know the number
 
+extern const std::string_view kSeccompFilterOfFixedLayout;
+
+// That filter stops the mappings of at least this size.
+inline constexpr std::size_t kHugePageBytes = std::size_t{2} << 20;
+
 }  // namespace sim::programs

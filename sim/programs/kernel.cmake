@@ -4,6 +4,7 @@
 add_library(faultline_tracer STATIC)
 target_link_libraries(faultline_tracer PUBLIC faultline_sim)
 set(PROGRAMS ${CMAKE_CURRENT_LIST_DIR})
+target_sources(faultline_sim PRIVATE ${PROGRAMS}/root.cc)
 find_library(FAULTLINE_SECCOMP_LIBRARY seccomp)
 find_path(FAULTLINE_SECCOMP_INCLUDE seccomp.h)
 set(FAULTLINE_TRACES OFF)
@@ -49,3 +50,6 @@ file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/tracer/*.cc)
 target_sources(faultline_tracer PRIVATE ${sources})
 target_compile_options(faultline_tracer PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(faultline_tracer PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY})
+
+faultline_optional_libraries(faultline_tracer CAPSTONE "one processor for all programs" HEADERS capstone/capstone.h
+  LIBRARIES capstone PACKAGES libcapstone-dev)

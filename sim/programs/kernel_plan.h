@@ -15,7 +15,7 @@ enum class DiskModel : std::uint8_t { kOrdered, kExt4, kXfs, kPosix };
 inline constexpr std::array<std::string_view, 4> kDiskModelNames{"ordered", "ext4", "xfs", "posix"};
 
 // A seed file names the edition of its kernel, since a program takes another course if it finds a new facility.
-inline constexpr std::uint32_t kKernelEdition = 3;
+inline constexpr std::uint32_t kKernelEdition = 4;
 
 struct KernelPlan {
   DiskModel file_system = DiskModel::kExt4;
@@ -33,6 +33,8 @@ struct KernelPlan {
   [[nodiscard]] bool has_true_auxiliary_vector() const { return edition >= 3; }
   // With `traces`, a program's name is a host name.
   [[nodiscard]] bool names_programs() const { return edition >= 3; }
+  // Earlier editions show the real processor, and let the real kernel load programs and place their mappings.
+  [[nodiscard]] bool is_portable() const { return edition >= 4; }
 };
 
 // The kernel of commit 92c520c9.

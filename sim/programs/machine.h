@@ -3,7 +3,7 @@
 // The program's instructions run on the real processor, one thread at a time. A simulated kernel answers its system
 // calls. A machine outlives its processes: a kill keeps the page cache and the network stack, and a power failure keeps
 // the disk. This header is the same on every platform. Functions may throw Unsupported or CannotRun; after that only
-// the destructor, `calls`, `stalls`, `digest` and VisitDisk may be used.
+// the destructor, `calls`, `stalls`, `digest`, `inputs` and VisitDisk may be used.
 #pragma once
 
 #include <cstdint>
@@ -20,6 +20,7 @@
 #include "protocols/core/types.h"
 #include "sim/model/distribution.h"
 #include "sim/programs/hardware.h"
+#include "sim/programs/inputs.h"
 #include "sim/programs/kernel_plan.h"
 
 namespace sim::programs {
@@ -46,6 +47,9 @@ struct MachinePlan {
   std::string scenario_folder{};                  // the real path of kScenarioFolder; empty: there is none
   ThreadsPlan threads{};
   KernelPlan kernel{};
+  std::shared_ptr<const Root> root{};    // null: this machine's files
+  std::shared_ptr<const Root> packed{};  // of a pack: the root that has the scenario's folder
+  std::string working_folder{};          // of the command; empty: kNodeFolder
 };
 
 // The readings of a machine's clocks.
@@ -107,7 +111,7 @@ class Machine {
   virtual void StartTask(const std::vector<std::string>& words) = 0;
   // Kills all processes that tasks have started.
   virtual void KillTasks() = 0;
-  // Takes the command, the environment and the changed files of this plan, and syncs the changes by tasks.
+  // Takes the root, the command, the environment and the changed files of this plan, and syncs the changes by tasks.
   virtual void Reconfigure(const MachinePlan& plan) = 0;
   virtual void Receive(std::uint32_t from, const Packet& packet) = 0;
   // Appends to the command's standard input.
@@ -139,8 +143,7 @@ class Machine {
   [[nodiscard]] virtual std::uint64_t stalls() const = 0;
   // Covers the time, thread, number and result of each call, and the bytes that the program wrote.
   [[nodiscard]] virtual core::Fingerprint digest() const = 0;
-  // The real paths of the programs and libraries that it has loaded, scripts and archives of code included.
-  [[nodiscard]] virtual std::set<std::string> LoadedFiles() const = 0;
+  [[nodiscard]] virtual const Inputs& inputs() const = 0;
   // The node's folder and volumes as a program would see them now.
   virtual void VisitDisk(DiskVisitor& visitor) const = 0;
 };
@@ -150,5 +153,7 @@ std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware);
 
 // Tries each facility that programs need. Empty: all work.
 std::string WhyProgramsCannotRun();
+// The ways in which this machine or this build may still change a run of programs.
+std::vector<std::string> GapsInPortability();
 
 }  // namespace sim::programs

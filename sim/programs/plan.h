@@ -110,6 +110,7 @@ struct ProgramsPlan {
   std::optional<ServicesPlan> services{};
   std::vector<std::uint16_t> backend_ports{};  // besides those of OTLP
   core::Duration date = kUsualDate;            // of the run's beginning, since 1970
+  std::vector<std::string> root_paths{};       // the real folders and archives of the roots that its nodes may have
 };
 
 inline bool HasServices(const Plan& plan) { return plan.programs && plan.programs->services; }

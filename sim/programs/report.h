@@ -4,11 +4,11 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <set>
 #include <string>
 #include <vector>
 
 #include "sim/assertion_counts.h"
+#include "sim/programs/inputs.h"
 #include "sim/programs/moment.h"
 #include "sim/report.h"
 
@@ -60,9 +60,9 @@ struct MaelstromFigures {
 
 struct ProgramsReport {
   std::vector<NodeReport> nodes{};
-  std::string unsupported{};       // why the run could not go on
-  std::set<std::string> loaded{};  // see Machine::LoadedFiles
-  std::vector<Moment> moments{};   // the first ones, in order; only of a run with a trail or a recording
+  std::string unsupported{};  // why the run could not go on
+  Inputs inputs{};
+  std::vector<Moment> moments{};  // the first ones, in order; only of a run with a trail or a recording
   AssertionCounts assertions{};
   std::vector<Evidence> evidence{};
   core::Duration storm_began{};

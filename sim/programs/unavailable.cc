@@ -12,6 +12,8 @@ std::string WhyProgramsCannotRun() {
 #endif
 }
 
+std::vector<std::string> GapsInPortability() { return {}; }
+
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the other definition keeps the plan
 std::unique_ptr<Machine> MakeMachine(MachinePlan /*plan*/, Hardware& /*hardware*/) {
   throw CannotRun(WhyProgramsCannotRun());

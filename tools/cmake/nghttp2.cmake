@@ -17,16 +17,5 @@ if(NOT NGHTTP2_IS_RECENT)
   return()
 endif()
 
-set(NGHTTP2_LIBRARY ${FAULTLINE_NGHTTP2_LIBRARY})
-set(INSTALLED_NGHTTP2_LIBRARY ${NGHTTP2_LIBRARY})
-if(PROJECT_IS_TOP_LEVEL AND NGHTTP2_LIBRARY MATCHES "\\.a$")
-  include(GNUInstallDirs)
-  file(REAL_PATH ${NGHTTP2_LIBRARY} archive)
-  install(FILES ${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline RENAME libnghttp2.a)
-  install(FILES /usr/share/doc/libnghttp2-dev/copyright DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline
-    RENAME libnghttp2.copyright OPTIONAL)
-  set(INSTALLED_NGHTTP2_LIBRARY $<INSTALL_PREFIX>/${CMAKE_INSTALL_LIBDIR}/faultline/libnghttp2.a)
-endif()
 include_directories(SYSTEM ${FAULTLINE_NGHTTP2_INCLUDE})
-target_link_libraries(faultline_scenarios INTERFACE $<BUILD_INTERFACE:${NGHTTP2_LIBRARY}>
-  $<INSTALL_INTERFACE:${INSTALLED_NGHTTP2_LIBRARY}>)
+faultline_link_own_copy(faultline_scenarios ${FAULTLINE_NGHTTP2_LIBRARY} libnghttp2-dev)

@@ -13,17 +13,6 @@ if(NOT FAULTLINE_YAML_LIBRARY OR NOT FAULTLINE_YAML_INCLUDE)
   return()
 endif()
 
-set(YAML_LIBRARY ${FAULTLINE_YAML_LIBRARY})
-set(INSTALLED_YAML_LIBRARY ${YAML_LIBRARY})
-if(PROJECT_IS_TOP_LEVEL AND YAML_LIBRARY MATCHES "\\.a$")
-  include(GNUInstallDirs)
-  file(REAL_PATH ${YAML_LIBRARY} archive)
-  install(FILES ${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline RENAME libyaml-cpp.a)
-  install(FILES /usr/share/doc/libyaml-cpp-dev/copyright DESTINATION ${CMAKE_INSTALL_LIBDIR}/faultline
-    RENAME libyaml-cpp.copyright OPTIONAL)
-  set(INSTALLED_YAML_LIBRARY $<INSTALL_PREFIX>/${CMAKE_INSTALL_LIBDIR}/faultline/libyaml-cpp.a)
-endif()
 include_directories(SYSTEM ${FAULTLINE_YAML_INCLUDE})
 # Programs list the objects of faultline_tools, which carry no dependencies. All of them link this library.
-target_link_libraries(faultline_scenarios INTERFACE $<BUILD_INTERFACE:${YAML_LIBRARY}>
-  $<INSTALL_INTERFACE:${INSTALLED_YAML_LIBRARY}>)
+faultline_link_own_copy(faultline_scenarios ${FAULTLINE_YAML_LIBRARY} libyaml-cpp-dev)

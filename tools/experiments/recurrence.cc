@@ -1,7 +1,6 @@
 #include "tools/experiments/recurrence.h"
 
 #include <algorithm>
-#include <filesystem>
 #include <system_error>
 
 #include "invariants/traits.h"
@@ -20,11 +19,7 @@ constexpr std::uint64_t kCostOfACall = 4, kCostOfAStart = 2'000, kCostOfMachines
 std::uint64_t CostOfLoading(const sim::programs::ProgramsReport& report) {
   constexpr std::uint64_t kBytesOfAnEvent = 3'000;
   std::uint64_t bytes = 0;
-  for (const std::string& path : report.loaded) {
-    std::error_code error;
-    const std::uintmax_t size = std::filesystem::file_size(path, error);
-    if (!error) bytes += size;
-  }
+  for (const auto& [place, input] : report.inputs) bytes += input.is_code ? input.file.size : 0;
   return bytes / kBytesOfAnEvent;
 }
 

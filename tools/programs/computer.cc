@@ -59,7 +59,6 @@ void Computer::Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::F
     cluster_.error = absl::InvalidArgumentError(explain(" ") + reason.what());
   }
   if (!cluster_.error.ok()) step.cut_short = "error";
-  broken_ = !step.cut_short.empty();
   // The engine looks only after many events, which may take seconds here.
   if (const std::atomic<bool>* stop = cluster_.setup.job.stop; stop != nullptr && *stop) step.cut_short = "stopped";
 }
@@ -269,7 +268,7 @@ void Computer::AddTo(sim::Report& report) {
     for (const std::string& refusal : machine->Refusals())
       report.notes.push_back({"cluster.programs", Name() + " was refused " + Excerpt(refusal, kLongestRemark)});
   }
-  if (!broken_) report.programs->loaded.merge(machine->LoadedFiles());
+  AddInputs(machine->inputs(), report.programs->inputs);
   report.disk.syncs += disk_.counts().syncs;
   report.disk.failed += disk_.counts().failed;
   report.disk.lost += losses_.lost;

@@ -236,7 +236,6 @@ class Computer final : public Host {
   bool has_run_ = false;               // a process of it has lived for some time
   std::uint64_t earlier_effects_ = 0;  // of all faults, before that process began
   bool left_early_ = false;
-  bool broken_ = false;  // the behaviour has thrown
   Console console_;
   OutputEvidence output_;
   std::unique_ptr<Behaviour> behaviour_;  // last, since its destructor may use the hardware

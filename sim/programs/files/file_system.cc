@@ -77,7 +77,15 @@ void FileSystem::AllowStores(Call& call, Address begin, Address end) {
   }
 }
 
-std::set<std::string> FileSystem::LoadedFiles() const { return state_->host.loaded; }
+const Inputs& FileSystem::inputs() const { return state_->host.inputs(); }
+
+void FileSystem::ChangeRoot() { files::Boot(*state_); }
+
+FileRef FileSystem::OpenFolder(const std::string& path) {
+  const files::Place place = files::Walk(*state_, nullptr, state_->root, path + "/", files::LastLink::kFollow);
+  if (place.Missing() != 0) throw CannotRun("the image lacks its working folder " + path);
+  return std::make_shared<files::OpenFile>(*state_, place.inode, O_PATH);
+}
 
 FileRef FileSystem::OpenNodeFolder() {
   return std::make_shared<files::OpenFile>(*state_, state_->volumes.at(std::string(kNodeFolder)), O_PATH);
@@ -94,8 +102,9 @@ FileRef FileSystem::OpenExecutable(Call& call, int folder, std::string_view path
   if (inode->is_link()) throw Errno{ELOOP};
   if (!inode->is_regular() || inode->Denies(X_OK) != 0) throw Errno{EACCES};
   if (!inode->host_path.empty()) {
+    state_->host.NoteOpened(*inode);
     if (state_->host.Open(*inode) < 0) throw Errno{EACCES};
-    state_->host.loaded.insert(inode->host_path);
+    state_->host.NoteExecuted(*inode);
   }
   return std::make_shared<files::OpenFile>(*state_, inode, O_RDONLY);
 }

@@ -27,14 +27,17 @@ class FileSystem {
   void Update(const std::map<std::string, std::string>& files);
   // The plan has another command or environment, which may name real files below /tmp.
   void ShowNamedFiles();
+  // The plan has another root. As in a new container, the folders in memory are empty afterwards.
+  void ChangeRoot();
   std::optional<DamagedFile> DamageFile(Damage damage, std::string_view pattern);
   // The shared mappings between these addresses have become writable.
   void AllowStores(Call& call, Address begin, Address end);
-  [[nodiscard]] std::set<std::string> LoadedFiles() const;
+  [[nodiscard]] const Inputs& inputs() const;
   void VisitDisk(DiskVisitor& visitor) const;
 
   // The first working directory.
   FileRef OpenNodeFolder();
+  FileRef OpenFolder(const std::string& path);
   // A file of zeros in memory, without a name.
   FileRef OpenMemory(std::uint64_t size);
   // For execveat: an executable regular file whose Name is its full path. Throws Errno. It reads no memory of `call`.

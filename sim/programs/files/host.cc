@@ -1,37 +1,20 @@
 #include "sim/programs/files/host.h"
 
-#include <dirent.h>
 #include <fcntl.h>
-#include <linux/magic.h>
-#include <sys/vfs.h>
 #include <unistd.h>
 
-#include <climits>
-#include <cstdlib>
+#include "protocols/core/check.h"
 
 namespace sim::programs::files {
 namespace {
 
-constexpr std::size_t kMostAbsent = 4096;
-
-bool IsShownType(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode) || S_ISLNK(mode); }
-
-// The kernel's file systems may also be mounted elsewhere, as in a chroot.
-bool BelongsToKernel(const std::string& path, mode_t mode) {
-  if (LiesIn(path, "/proc") || LiesIn(path, "/sys") || (LiesIn(path, "/dev") && !LiesIn(path, "/dev/shm"))) return true;
-  struct statfs system {};
-  if (S_ISLNK(mode) || statfs(path.c_str(), &system) != 0) return false;
-  for (const int type : {PROC_SUPER_MAGIC, SYSFS_MAGIC, CGROUP_SUPER_MAGIC, CGROUP2_SUPER_MAGIC, DEVPTS_SUPER_MAGIC,
-                         DEBUGFS_MAGIC, TRACEFS_MAGIC}) {
-    if (system.f_type == type) return true;
-  }
-  return false;
-}
+constexpr std::size_t kMostAbsent = 65'536;
 
 // The real permissions depend on the umask of the user who made the file.
-mode_t ShownMode(mode_t real) {
-  if (S_ISLNK(real)) return S_IFLNK | 0777;
-  return (real & S_IFMT) | (S_ISDIR(real) || (real & 0111) != 0 ? 0755 : 0644);
+mode_t ShownMode(const RootFile& file) {
+  if (file.kind == RootFile::Kind::kLink) return S_IFLNK | 0777;
+  if (file.kind == RootFile::Kind::kFolder) return S_IFDIR | 0755;
+  return S_IFREG | (file.is_executable ? 0755 : 0644);
 }
 
 // Python lists the folder of its script. Files that runs leave there must not change the digest of a replay.
@@ -39,25 +22,96 @@ bool IsLeftByRuns(const Inode& folder, std::string_view name) {
   return !folder.installed && (name.ends_with(".seed") || name == "__pycache__");
 }
 
+[[noreturn]] void PackLacks(const std::string& what) { throw Unsupported(what + ", which the pack lacks"); }
+
 }  // namespace
 
+Host::Host(const Context& context, const MachinePlan& plan) : context_(context), plan_(plan) {
+  if (!plan.scenario_folder.empty() && !plan.packed) scenario_.folder = machine_.Resolve(plan.scenario_folder);
+}
+
+bool Host::IsOfScenario(const std::string& path) const {
+  return (plan_.packed ? !plan_.scenario_folder.empty() : !scenario_.folder.empty()) && LiesIn(path, kScenarioFolder);
+}
+
+std::pair<const Root&, std::string> Host::Locate(const std::string& path) const {
+  if (!IsOfScenario(path)) return {plan_.root ? *plan_.root : machine_, path};
+  if (plan_.packed) return {*plan_.packed, path};
+  return {scenario_, path.substr(kScenarioFolder.size())};
+}
+
+InputUse Host::Use() const {
+  return {core::ThisThreadsCheckContext().event + 1, plan_.node, context_.calls, CallName(context_.call_number),
+          static_cast<std::uint16_t>(context_.digest.Finished().low)};
+}
+
+Input& Host::InputAt(const std::string& path) {
+  const auto [root, within] = Locate(path);
+  if (const auto known = inputs_.find({root.name, path}); known != inputs_.end()) return known->second;
+  Input input{root.Find(within), Use()};
+  if (IsOfScenario(path)) input.file.modified = 0;  // each checkout has other times
+  if (!input.file.exists() && ++absent_ > kMostAbsent) return unnoted_ = input;
+  return inputs_[{root.name, path}] = std::move(input);
+}
+
 InodeRef Host::Find(Inode& folder, const std::string& name) {
-  const std::string path = (folder.host_path == "/" ? "" : folder.host_path) + "/" + name;
-  if (absent_.contains(path) || IsLeftByRuns(folder, name)) return nullptr;
-  if (InodeRef found = ShowRealFile(folder, name, path)) return found;
-  if (absent_.size() == kMostAbsent) absent_.clear();
-  absent_.insert(path);
-  return nullptr;
+  return IsLeftByRuns(folder, name) ? nullptr : Show(folder, name, PathBelow(folder.host_path, name));
+}
+
+InodeRef Host::Show(Inode& folder, const std::string& name, const std::string& path) {
+  const RootFile& file = InputAt(path).file;
+  if (file.kind == RootFile::Kind::kUnknown) PackLacks("looks for " + path);
+  if (!file.exists()) return nullptr;
+  InodeRef inode = MakeReadOnly(Store::kHost, ShownMode(file), folder, name);
+  inode->host_path = path;
+  inode->host_contents = file.contents;
+  inode->host_size = file.size;
+  inode->text = file.target;
+  inode->installed = !IsOfScenario(path);
+  if (inode->is_regular() && inode->installed) {
+    const std::chrono::seconds time(std::clamp<std::int64_t>(file.modified, 0, UINT32_MAX));
+    inode->accessed = inode->modified = inode->changed = time;
+  }
+  folder.SetEntry(name, inode);
+  return inode;
+}
+
+std::map<std::string, mode_t> Host::List(const Inode& folder) {
+  Input& input = InputAt(folder.host_path);
+  if (!input.read) input.read = Use();
+  if (!input.file.listing) {
+    const auto [root, within] = Locate(folder.host_path);
+    if (root.is_packed) PackLacks("needs the listing of " + folder.host_path);
+    input.file.listing = root.List(within);
+    std::erase_if(*input.file.listing, [&](const auto& entry) { return IsLeftByRuns(folder, entry.first); });
+  }
+  std::map<std::string, mode_t> types;
+  for (const auto& [name, kind] : *input.file.listing) types[name] = ShownMode({kind});
+  return types;
+}
+
+std::string Host::Resolve(const std::string& path) {
+  return ResolveLinks(path, [this](const std::string& plain) { return InputAt(plain).file; });
+}
+
+bool Host::IsFolder(const std::string& path) {
+  const std::string resolved = Resolve(path);
+  return !resolved.empty() && InputAt(resolved).file.kind == RootFile::Kind::kFolder;
 }
 
 int Host::Open(const Inode& file) {
   std::size_t place = 0;
-  while (place + 1 < opened_.size() && opened_[place].path != file.host_path) ++place;
-  if (opened_[place].path != file.host_path) {
-    RealDescriptor descriptor(open(file.host_path.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
-    if (!descriptor && errno == EACCES) return -EACCES;
-    if (!descriptor) RealFailure("open " + file.host_path);
-    opened_[place] = {file.host_path, std::move(descriptor)};
+  while (place + 1 < opened_.size() && opened_[place].path != file.host_contents) ++place;
+  if (file.host_contents.empty() || opened_[place].path != file.host_contents) {
+    Input& input = InputAt(file.host_path);
+    if (input.file.is_forbidden) return -EACCES;
+    if (file.host_contents.empty()) PackLacks("reads " + file.host_path);
+    RealDescriptor descriptor(
+        open(file.host_contents.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
+    input.file.is_forbidden = !descriptor && errno == EACCES;
+    if (input.file.is_forbidden) return -EACCES;
+    if (!descriptor) RealFailure("open " + file.host_contents);
+    opened_[place] = {file.host_contents, std::move(descriptor)};
   }
   for (; place > 0; --place) std::swap(opened_[place], opened_[place - 1]);
   return opened_.front().descriptor.fd();
@@ -66,68 +120,38 @@ int Host::Open(const Inode& file) {
 std::string Host::Read(const Inode& file, Range range) {
   range = range.Within({0, file.host_size});
   if (range.empty()) return {};
-  if (Open(file) < 0) RealFailure("open " + file.host_path);
+  if (Open(file) < 0) RealFailure("open " + file.host_contents);
   return opened_.front().descriptor.Read(range);
 }
 
-void Host::NoteOpened(const Inode& file, const std::string& scenario_folder) {
-  if (!scenario_folder.empty() && file.host_path.starts_with(scenario_folder + "/")) loaded.insert(file.host_path);
+void Host::NoteOpened(const Inode& file) {
+  Input& input = InputAt(file.host_path);
+  if (input.read) return;
+  input.read = Use();
+  const bool is_beside = !plan_.root && !scenario_.folder.empty() && LiesIn(file.host_path, scenario_.folder);
+  input.is_code = is_beside || IsOfScenario(file.host_path);
   for (const std::string_view end : {".jar", ".class", "/lib/modules", ".py", ".pyc", ".zip", ".js", ".mjs", ".cjs",
                                      ".wasm", ".rb", ".pl", ".pm", ".lua", ".sh", ".beam", ".dll"}) {
-    if (file.host_path.ends_with(end)) loaded.insert(file.host_path);
+    if (file.host_path.ends_with(end)) input.is_code = true;
   }
 }
 
 void Host::NoteMapped(const Inode& file) {
-  if (!loaded.contains(file.host_path) && Read(file, {0, kElfMagic.size()}) == kElfMagic) loaded.insert(file.host_path);
+  mapped_names_[file.host_contents] = file.host_path;
+  Input& input = InputAt(file.host_path);
+  input.is_code = input.is_code || Read(file, {0, kElfMagic.size()}) == kElfMagic;
 }
 
-std::string RealPath(const std::string& path) {
-  std::array<char, PATH_MAX> real{};
-  return realpath(path.c_str(), real.data()) != nullptr ? real.data() : "";
+std::string Host::NameOf(const std::string& real_path) const {
+  if (!context_.settings.is_portable() && !scenario_.folder.empty() && LiesIn(real_path, scenario_.folder))
+    return std::string(kScenarioFolder) + real_path.substr(scenario_.folder.size());
+  const auto mapped = mapped_names_.find(real_path);
+  return mapped == mapped_names_.end() ? real_path : mapped->second;
 }
 
-bool IsRealFolder(const std::string& path) {
-  struct stat status {};
-  return stat(path.c_str(), &status) == 0 && S_ISDIR(status.st_mode);
-}
-
-InodeRef ShowRealFile(Inode& folder, const std::string& name, const std::string& real_path) {
-  struct stat status {};
-  if (lstat(real_path.c_str(), &status) != 0) return nullptr;
-  if (!IsShownType(status.st_mode) || BelongsToKernel(real_path, status.st_mode)) return nullptr;
-  InodeRef inode = MakeReadOnly(Store::kHost, ShownMode(status.st_mode), folder, name);
-  inode->host_path = real_path;
-  inode->host_size = status.st_size;
-  inode->installed = folder.installed || folder.host_path.empty();
-  if (inode->is_regular() && inode->installed) {
-    const std::chrono::seconds time(std::clamp<time_t>(status.st_mtime, 0, UINT32_MAX));
-    inode->accessed = inode->modified = inode->changed = time;
-  }
-  if (inode->is_link()) {
-    std::array<char, PATH_MAX> target{};
-    if (readlink(real_path.c_str(), target.data(), target.size() - 1) < 0) return nullptr;
-    inode->text = target.data();
-  }
-  folder.SetEntry(name, inode);
-  return inode;
-}
-
-std::map<std::string, mode_t> ListRealFolder(const Inode& folder) {
-  std::map<std::string, mode_t> types;
-  DIR* const stream = opendir(folder.host_path.c_str());
-  if (stream == nullptr && errno == EACCES) return types;
-  if (stream == nullptr) RealFailure("list " + folder.host_path);
-  while (const dirent* entry = readdir(stream)) {
-    struct stat status {};
-    status.st_mode = DTTOIF(entry->d_type);
-    if (entry->d_type == DT_UNKNOWN) fstatat(dirfd(stream), entry->d_name, &status, AT_SYMLINK_NOFOLLOW);
-    const std::string name = entry->d_name;
-    if (IsShownType(status.st_mode) && name != "." && name != ".." && !IsLeftByRuns(folder, name))
-      types[name] = status.st_mode;
-  }
-  closedir(stream);
-  return types;
+bool Host::HasRealTarget(const Inode& link) const {
+  return !plan_.packed && IsOfScenario(link.host_path) &&
+         machine_.Follow(scenario_.folder + Locate(link.host_path).second).exists();
 }
 
 }  // namespace sim::programs::files

@@ -1,31 +1,49 @@
-// Host: the real machine's files, which programs may read. No other model opens a real path, and this one never writes.
+// Host: the real files that programs may read, which are those of a root and of the scenario's folder. No other model
+// opens a real path, and this one never writes. It notes each answer as an input of the run.
 //
 // It shows regular files, folders and links, but nothing of the real kernel. Owners, numbers and the times of folders
 // are replaced. Installed files keep their time, because Python and the JVM check their caches against it.
+//
+// A question that a pack cannot answer throws Unsupported.
 #pragma once
 
 #include <array>
 #include <map>
-#include <set>
 #include <string>
 
 #include "sim/programs/files/inode.h"
+#include "sim/programs/machine.h"
 
 namespace sim::programs::files {
 
 class Host {
  public:
+  Host(const Context& context, const MachinePlan& plan);
+
   // Enters the real file of that name into the folder. Null if there is none.
   InodeRef Find(Inode& folder, const std::string& name);
+  // Enters a real file into any folder, under any name.
+  InodeRef Show(Inode& folder, const std::string& name, const std::string& path);
+  // The names and types in a folder.
+  std::map<std::string, mode_t> List(const Inode& folder);
+  // Without links. Empty if no such file is known.
+  std::string Resolve(const std::string& path);
+  bool IsFolder(const std::string& path);
+
   // A read-only descriptor, or -EACCES. Only the last few stay open.
   int Open(const Inode& file);
   std::string Read(const Inode& file, Range range);
 
-  // Adds the file to `loaded` if it holds code. A file beside the scenario counts too, since a fix may change it.
-  void NoteOpened(const Inode& file, const std::string& scenario_folder);
+  // These mark the input if it holds code. A file beside the scenario counts too, since a fix may change it.
+  void NoteOpened(const Inode& file);
   void NoteMapped(const Inode& file);
+  void NoteExecuted(const Inode& file) { InputAt(file.host_path).is_code = true; }
 
-  std::set<std::string> loaded;
+  // The name under which programs know the real file of a mapping.
+  [[nodiscard]] std::string NameOf(const std::string& real_path) const;
+  // Whether this is a link beside the scenario that leads to a file on the real machine.
+  [[nodiscard]] bool HasRealTarget(const Inode& link) const;
+  [[nodiscard]] const Inputs& inputs() const { return inputs_; }
 
  private:
   struct Opened {
@@ -33,18 +51,22 @@ class Host {
     RealDescriptor descriptor;
   };
 
+  [[nodiscard]] bool IsOfScenario(const std::string& path) const;
+  // The root that has the path, and its form there.
+  [[nodiscard]] std::pair<const Root&, std::string> Locate(const std::string& path) const;
+  Input& InputAt(const std::string& path);
+  [[nodiscard]] InputUse Use() const;
+
+  const Context& context_;
+  const MachinePlan& plan_;
+  Root machine_, scenario_;
   std::array<Opened, 8> opened_;  // the most recently used comes first
-  std::set<std::string> absent_;
+  Inputs inputs_;
+  std::size_t absent_ = 0;  // of the inputs
+  Input unnoted_;           // stands for the absent names beyond the limit
+  std::map<std::string, std::string> mapped_names_;
 };
 
 inline constexpr std::string_view kElfMagic = "\177ELF";
-
-// Without links. Empty if there is no such file.
-std::string RealPath(const std::string& path);
-bool IsRealFolder(const std::string& path);
-// Enters a real file into any folder, under any name. Null if programs may not see it.
-InodeRef ShowRealFile(Inode& folder, const std::string& name, const std::string& real_path);
-// The names and types in a real folder.
-std::map<std::string, mode_t> ListRealFolder(const Inode& folder);
 
 }  // namespace sim::programs::files

@@ -139,7 +139,8 @@ struct Inode : std::enable_shared_from_this<Inode> {
   Stored stored;
 
   // host.h
-  std::string host_path;  // without links
+  std::string host_path;      // in its root, without links
+  std::string host_contents;  // the real file
   std::uint64_t host_size = 0;
   bool installed = false;  // it shows its real time
 

@@ -1,6 +1,6 @@
 // The name space of a machine that has just got power. Each layer lies over the earlier ones:
 //
-// 1. the host, read-only;
+// 1. the root, read-only;
 // 2. generated files, and empty folders in memory;
 // 3. the scenario's folder, and the real files that the command needs but layer 2 has hidden;
 // 4. the volumes of the disk. A file of the plan that lies in no volume is mounted alone, as a container would have it.
@@ -49,48 +49,47 @@ bool IsHidden(std::string_view path) {
 }
 
 // A script needs the files beside it, and a program in PREFIX/bin needs PREFIX/lib.
-std::string WithSurroundings(std::string path) {
-  if (!IsRealFolder(path) && IsHidden(FolderOf(path))) path = FolderOf(path);
+std::string WithSurroundings(Host& host, std::string path) {
+  if (!host.IsFolder(path) && IsHidden(FolderOf(path))) path = FolderOf(path);
   if ((path.ends_with("/bin") || path.ends_with("/sbin")) && IsHidden(FolderOf(path))) path = FolderOf(path);
   return path;
 }
 
-void AddHiddenPaths(std::string_view word, std::set<std::string>& paths) {
+void AddHiddenPaths(Host& host, std::string_view word, std::set<std::string>& paths) {
   std::vector<std::string> parts = Split(word, " \t\n=:,;'\"*@<>()");  // it may be a script
   for (std::string& with_spaces : Split(word, "=:")) parts.push_back(std::move(with_spaces));
   for (const std::string& part : parts) {
-    const std::string real = part.starts_with('/') ? RealPath(part) : "";
-    if (real.empty() || LiesIn(part, "/proc") || (LiesIn(part, "/dev") && !IsHidden(part))) continue;
+    if (LiesIn(part, kScenarioFolder) || LiesIn(part, "/proc") || (LiesIn(part, "/dev") && !IsHidden(part))) continue;
+    const std::string real = part.starts_with('/') ? host.Resolve(part) : "";
+    if (real.empty()) continue;
     std::string named;
     for (const std::string& name : Split(part, "/")) {
       if (name == "..") break;
       if (name != ".") named += "/" + name;
     }
-    if (IsHidden(named)) paths.insert(WithSurroundings(named));
-    if (IsHidden(real)) paths.insert(WithSurroundings(real));
+    if (IsHidden(named)) paths.insert(WithSurroundings(host, named));
+    if (IsHidden(real)) paths.insert(WithSurroundings(host, real));
   }
 }
 
 void ShowNamedFiles(State& state) {
   std::set<std::string> paths;  // a folder comes before its contents
-  for (const std::string& word : state.plan.command) AddHiddenPaths(word, paths);
-  for (const std::string& word : state.plan.environment) AddHiddenPaths(word, paths);
+  for (const std::string& word : state.plan.command) AddHiddenPaths(state.host, word, paths);
+  for (const std::string& word : state.plan.environment) AddHiddenPaths(state.host, word, paths);
   std::vector<std::string_view> shown;
   for (const std::string& path : paths) {
     if (std::any_of(shown.begin(), shown.end(), [&](std::string_view folder) { return LiesIn(path, folder); }))
       continue;
     const Place place = Prepare(state, path);
-    ShowRealFile(*place.folder, place.name, RealPath(path));
+    if (const std::string real = state.host.Resolve(path); !real.empty())
+      state.host.Show(*place.folder, place.name, real);
     shown.emplace_back(path);
   }
 }
 
 void ShowScenario(State& state) {
   if (state.plan.scenario_folder.empty()) return;
-  state.real_scenario_folder = RealPath(state.plan.scenario_folder);
-  const Place place = Prepare(state, kScenarioFolder);
-  const InodeRef folder = ShowRealFile(*place.folder, place.name, state.real_scenario_folder);
-  if (folder) folder->installed = false;  // each checkout has other times
+  state.host.Find(*state.root, std::string(kScenarioFolder.substr(1)));
 }
 
 void MakeDisk(State& state) {
@@ -138,6 +137,11 @@ void Boot(State& state) {
     place.folder->SetEntry(place.name, volume);
   }
   if (state.volumes.empty()) MakeDisk(state);
+  if (!state.plan.root) return;
+  for (const std::string& path : state.plan.root->settings.volumes) {  // a later image may have more of them
+    const Place place = Prepare(state, path);
+    if (!place.inode || place.inode->store != Store::kDisk) InstallAt(state, place, Store::kDisk, kFolderMode);
+  }
 }
 
 }  // namespace sim::programs::files

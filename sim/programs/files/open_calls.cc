@@ -74,8 +74,8 @@ Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
   if (S_ISSOCK(inode->mode)) return -ENXIO;
   if (S_ISFIFO(inode->mode)) return OpenNamedPipe(call, PipeOf(StateOf(call), inode), flags);
   if (inode->is_regular() && !inode->host_path.empty()) {
+    StateOf(call).host.NoteOpened(*inode);
     if (const int real = StateOf(call).host.Open(*inode); real < 0) return real;
-    StateOf(call).host.NoteOpened(*inode, StateOf(call).real_scenario_folder);
   }
   const Result fd = InstallOpenFile(call, inode, flags);
   if (fd < 0 || !inode->is_regular() || (flags & O_TRUNC) == 0) return fd;
@@ -131,7 +131,7 @@ std::vector<OpenFile::Listed> ListFolder(Call& call, Inode& folder) {
   Entries known = ListProc(call, folder);
   known.insert(folder.entries.begin(), folder.entries.end());
   std::map<std::string, mode_t> modes;
-  if (!folder.host_path.empty()) modes = ListRealFolder(folder);
+  if (!folder.host_path.empty()) modes = StateOf(call).host.List(folder);
   for (const auto& [name, inode] : known) modes[name] = inode->mode;
   const InodeRef parent = folder.parent.lock();
   std::vector<OpenFile::Listed> listing;

@@ -110,9 +110,24 @@ std::string StatusText(Call& call, Thread& thread) {
 std::string MappedName(const State& state, const Mapping& mapping) {
   if (const InodeRef file = state.cache.FileOf(mapping)) return file->Path();
   if (mapping.path.ends_with(" (deleted)")) return "";
-  const std::string& scenario = state.real_scenario_folder;
-  if (scenario.empty() || !LiesIn(mapping.path, scenario)) return mapping.path;
-  return std::string(kScenarioFolder) + mapping.path.substr(scenario.size());
+  return state.host.NameOf(mapping.path);
+}
+
+// Versions of the real kernel differ in which neighbours they merge.
+std::vector<Mapping> PortableMappings(const std::vector<Mapping>& real) {
+  std::vector<Mapping> merged;
+  for (const Mapping& next : real) {
+    if (next.begin >= Image::kTopOfMappings && next.end <= Image::kRealTopOfMappings) continue;
+    Mapping* const last = merged.empty() ? nullptr : &merged.back();
+    if (last != nullptr && last->end == next.begin && last->permissions == next.permissions &&
+        last->path == next.path && last->inode == next.inode &&
+        (next.inode == 0 || last->offset + (last->end - last->begin) == next.offset)) {
+      last->end = next.end;
+    } else {
+      merged.push_back(next);
+    }
+  }
+  return merged;
 }
 
 // smaps has further lines after each mapping.
@@ -120,7 +135,8 @@ template <bool kWithSizes>
 std::string MapsText(Call& call, Thread& thread) {
   const State& state = StateOf(call);
   std::string text;
-  for (const Mapping& mapping : thread.cpu->Mappings()) {
+  const std::vector<Mapping> real = thread.cpu->Mappings();
+  for (const Mapping& mapping : call.context.settings.is_portable() ? PortableMappings(real) : real) {
     const std::string name = MappedName(state, mapping);
     if (name.starts_with("[v")) continue;  // the real kernel's own pages
     if (mapping.begin == Image::kNameAddress) continue;

@@ -29,13 +29,12 @@ struct FileSystem::State {
   std::uint64_t last_inode = 1;
   files::Disk disk{context};
   files::PageCache cache{context, disk};
-  files::Host host;
+  files::Host host{context, plan};
   files::Locks locks{context};
   files::Watchers watchers;
   files::Entries volumes;  // the folders and single files of the disk, by the path where they are mounted
   files::InodeRef root;
-  std::string broken_link;  // the text of Context::limit
-  std::string real_scenario_folder;
+  std::string broken_link;                 // the text of Context::limit
   std::string boot_id;                     // drawn at its first use
   std::optional<std::uint64_t> hash_seed;  // likewise; it orders listings
 };

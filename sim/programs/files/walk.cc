@@ -41,9 +41,9 @@ struct Walker {
 
   // A program sees the scenario's folder in another place, so a link that leaves it may lead nowhere.
   void ExplainBrokenLink(const Inode& link) {
-    const std::string& folder = state.real_scenario_folder;
-    if (folder.empty() || !link.host_path.starts_with(folder + "/") || RealPath(link.host_path).empty()) return;
-    state.broken_link = "the symbolic link " + link.host_path.substr(folder.size() + 1) + " leads to " + link.text +
+    if (!state.host.HasRealTarget(link)) return;
+    state.broken_link = "the symbolic link " + link.host_path.substr(kScenarioFolder.size() + 1) + " leads to " +
+                        link.text +
                         ", outside the scenario's folder; name its target by an absolute path, or move it inside";
     call->context.limit = state.broken_link;
   }

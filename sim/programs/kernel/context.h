@@ -41,6 +41,8 @@ struct Context {
   KernelPlan settings{};
   std::string_view limit{};  // the limit of the simulation that makes the current call fail
   bool serves_task = false;  // an operator's command makes the current call
+  std::uint64_t calls = 0;
+  std::uint64_t call_number = 0;  // of the current call
 
   [[nodiscard]] Duration wall() const { return now + wall_offset; }
 

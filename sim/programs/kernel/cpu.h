@@ -38,16 +38,21 @@ struct Mapping {
 };
 
 struct Image {
-  // The real kernel leaves no room for `name` on the stack, and making room would move every address there. So the name
-  // has a mapping of its own, which /proc/PID/maps omits.
+  // If the real kernel loads a program, it leaves no room for `name` on the stack. So the name then has a mapping of
+  // its own, which /proc/PID/maps omits.
   static constexpr Address kNameAddress = 0x6EFF'FFFF'C000;
+  // The real kernel's own pages lie between these two. Their number depends on its version.
+  static constexpr Address kTopOfMappings = 0x7FFF'F7F0'0000, kRealTopOfMappings = 0x7FFF'F7FF'F000;
 
   int backing = -1;  // a real descriptor of an ELF file
   std::vector<std::string> arguments{};
   std::vector<std::string> environment{};
   std::array<char, 16> random{};  // AT_RANDOM
   bool traps_cpuid = false;
-  std::string name{};  // AT_EXECFN; if it is empty, the real kernel's name stays
+  std::string name{};             // AT_EXECFN; if it is empty, the real kernel's name stays
+  bool has_fixed_layout = false;  // the tracer loads the program, and places its mappings
+  int interpreter = -1;           // then a real descriptor of its dynamic loader, if it has one
+  bool has_fixed_processor = false;
 
   // The vector follows the arguments and the environment on a new stack (System V ABI for AMD64, §3.4.1).
   [[nodiscard]] Address AuxiliaryVectorOn(Address stack) const {
@@ -98,6 +103,8 @@ class Cpu : public Memory {
   virtual Result Map(Arguments arguments, int backing, bool written_through) = 0;
   [[nodiscard]] virtual std::vector<Mapping> Mappings() const = 0;
 
+  // The process is about to generate code that contains cpuid.
+  virtual void WatchGeneratedCode() = 0;
   // From now on, mprotect stops each thread of the process too.
   virtual void TrapProtection() = 0;
   // The first thread's stack may grow to this size.

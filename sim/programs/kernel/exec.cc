@@ -8,6 +8,7 @@
 #include <cstring>
 #include <system_error>
 
+#include "sim/programs/kernel/elf_file.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/processes.h"
 #include "sim/programs/kernel/signals.h"
@@ -102,22 +103,40 @@ std::string ReadAuxiliaryVector(Memory& memory, Address vector) {
   }
 }
 
+// Null: the program is static, or the real kernel will look for its loader.
+FileRef OpenInterpreter(Call& call, const Image& image) {
+  const std::string path = ElfFile(image.backing).Interpreter();
+  try {
+    return path.empty() ? nullptr : call.kernel.files.OpenExecutable(call, AT_FDCWD, path, 0);
+  } catch (const Errno&) {
+    if (!image.has_fixed_layout) return nullptr;
+    call.context.limit = "its dynamic loader is missing; `readelf -l` names that file";
+    throw;
+  }
+}
+
+int BackingOf(File& file) {
+  const auto backing = static_cast<int>(file.Backing(false));
+  if (backing < 0) throw Errno{-backing};
+  return backing;
+}
+
 void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Image image) {
   if (path.size() >= PATH_MAX) throw Errno{ENAMETOOLONG};
   if (image.arguments.empty()) image.arguments.emplace_back();
   const FileRef binary =
       FindBinary(call, call.kernel.files.OpenExecutable(call, folder, path, flags), path, image.arguments);
-  image.backing = static_cast<int>(binary->Backing(false));
-  if (image.backing < 0) throw Errno{-image.backing};
+  image.backing = BackingOf(*binary);
+  image.has_fixed_processor = call.context.settings.is_portable();
+  image.has_fixed_layout = call.context.settings.is_portable() || call.kernel.plan.root;
+  const FileRef interpreter = OpenInterpreter(call, image);
+  if (interpreter) image.interpreter = BackingOf(*interpreter);
   call.context.FillRandom(image.random);
   image.traps_cpuid = !call.context.settings.is_first_edition();
   if (call.context.settings.has_true_auxiliary_vector()) image.name = ExecutedName(folder, path);
   std::unique_ptr<Cpu> cpu = call.kernel.loader.Load(image);
   if (const rlim_t stack = call.process.limits[RLIMIT_STACK].rlim_cur; stack > kStackBytes) cpu->LimitStack(stack);
-  for (const Mapping& mapping : cpu->Mappings()) {
-    if (mapping.path.starts_with('/') && !mapping.path.ends_with(" (deleted)"))
-      call.kernel.executed.insert(mapping.path);
-  }
+
   ForgetOldImage(call.thread);
   call.process.auxiliary_vector = ReadAuxiliaryVector(*cpu, image.AuxiliaryVectorOn(cpu->stack()));
   call.thread.cpu = std::move(cpu);
@@ -170,6 +189,7 @@ void ExecuteCommand(Thread& thread, const std::vector<std::string>& words) {
   const Image image{-1, words, EnvironmentOf(thread.call.kernel.plan)};
   int reason = ENOENT;
   thread.call.context.limit = {};
+  thread.call.context.call_number = SYS_execve;
   for (const std::string& path : CandidatePaths(words.front(), image.environment.front())) {
     try {
       return ReplaceImage(thread.call, AT_FDCWD, path, 0, image);

@@ -44,7 +44,6 @@ struct Kernel {
   bool has_ended = false;  // some thread has, and its record is still there
   std::uint64_t pipes = 0;
   std::uint64_t address_spaces = 0;
-  std::set<std::string> executed;  // the real paths of programs and their dynamic loaders
 };
 
 }  // namespace sim::programs

@@ -37,6 +37,7 @@ Result MapMemory(Call& call) {
   const bool may_write_later =
       is_shared && mode == O_RDWR && !written_through && !call.context.settings.is_first_edition();
   if (may_write_later && !std::exchange(call.process.traps_protection, true)) call.thread.cpu->TrapProtection();
+  if ((call[2] & PROT_EXEC) != 0 && file.Name().ends_with("/libjvm.so")) call.thread.cpu->WatchGeneratedCode();
   return call.thread.cpu->Map(arguments, static_cast<int>(backing), written_through || may_write_later);
 }
 

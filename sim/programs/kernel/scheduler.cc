@@ -26,7 +26,7 @@ constexpr Duration kTimeSlice = std::chrono::microseconds(100);
 constexpr Duration kBootTime = std::chrono::seconds(100);
 constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
 
-// The digest leaves these results out. Versions of the real kernel place mappings differently, and an unrelated new
+// The digest leaves these results out. In early editions the real kernel places the mappings, and an unrelated new
 // file makes a listing longer. If the program acts on such a difference, its later calls show it.
 bool RevealsRealMachine(std::uint64_t call) {
   return call == SYS_mmap || call == SYS_shmat || call == SYS_getdents || call == SYS_getdents64;
@@ -105,6 +105,8 @@ class ScheduledMachine final : public Machine {
     kernel_.plan.files = plan.files;
     kernel_.plan.command = plan.command;
     kernel_.plan.environment = plan.environment;
+    kernel_.plan.working_folder = plan.working_folder;
+    if (std::exchange(kernel_.plan.root, plan.root) != plan.root) return kernel_.files.ChangeRoot();
     if (is_other_program && !is_earlier_edition) kernel_.files.ShowNamedFiles();
   }
 
@@ -153,14 +155,10 @@ class ScheduledMachine final : public Machine {
   }
   [[nodiscard]] std::vector<std::string> Refusals() const override { return kernel_.refusals.texts(); }
   [[nodiscard]] std::vector<CoreFile> CoreFiles() const override { return CoreFilesOf(kernel_); }
-  [[nodiscard]] std::uint64_t calls() const override { return calls_; }
+  [[nodiscard]] std::uint64_t calls() const override { return context_.calls; }
   [[nodiscard]] std::uint64_t stalls() const override { return stalls_; }
   [[nodiscard]] core::Fingerprint digest() const override { return context_.digest; }
-  [[nodiscard]] std::set<std::string> LoadedFiles() const override {
-    std::set<std::string> files = kernel_.files.LoadedFiles();
-    files.insert(kernel_.executed.begin(), kernel_.executed.end());
-    return files;
-  }
+  [[nodiscard]] const Inputs& inputs() const override { return kernel_.files.inputs(); }
   void VisitDisk(DiskVisitor& visitor) const override { kernel_.files.VisitDisk(visitor); }
 
  private:
@@ -169,7 +167,9 @@ class ScheduledMachine final : public Machine {
     powered_ = true;
     Thread& thread = AddProcess(kernel_);
     thread.process.is_of_task = is_task;
-    thread.process.folder = kernel_.files.OpenNodeFolder();
+    const std::string& folder = kernel_.plan.working_folder;
+    thread.process.folder =
+        is_task || folder.empty() ? kernel_.files.OpenNodeFolder() : kernel_.files.OpenFolder(folder);
     std::shared_ptr<Pipe> input = OpenStandardStreams(kernel_, thread.process);
     if (!is_task) input_ = std::move(input);
     ExecuteCommand(thread, words);
@@ -227,7 +227,7 @@ class ScheduledMachine final : public Machine {
     if (thread.state == Thread::State::kEnded || thread.process.stopped) return;
     const Stop stop = thread.cpu->Resume(context_.now, context_.wall());
     for (Duration* time : {&context_.now, &thread.used, &thread.process.used}) *time += kCallCost + stop.elapsed;
-    ++calls_;
+    ++context_.calls;
     if (stop.fault != 0) {
       siginfo_t info = SignalInfo(stop.fault, stop.fault_code, 0);
       info.si_addr = std::bit_cast<void*>(stop.fault_address);
@@ -248,6 +248,7 @@ class ScheduledMachine final : public Machine {
 
   void Attempt(Thread& thread) {
     context_.serves_task = thread.process.is_of_task;
+    context_.call_number = thread.call.number;
     Result result = thread.call.Attempt();
     context_.serves_task = false;
     if (result == kBlocks) {
@@ -297,7 +298,6 @@ class ScheduledMachine final : public Machine {
   std::shared_ptr<Pipe> input_;
   std::vector<Thread*> ready_;
   Duration engine_now_{};
-  std::uint64_t calls_ = 0;
   std::uint64_t stalls_ = 0;
   int command_ = 0;  // the id of its first process
   int task_ = 0;     // likewise, of the last task

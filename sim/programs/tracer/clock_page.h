@@ -6,9 +6,7 @@
 
 namespace sim::programs {
 
-inline constexpr std::uint64_t kVdsoAddress = 0x6F00'0000'0000;
-inline constexpr std::uint64_t kVdsoBytes = 0x2000;
-inline constexpr std::uint64_t kClockPageAddress = kVdsoAddress + kVdsoBytes;
+inline constexpr std::uint64_t kVdsoBytes = 0x2000;  // the page follows them
 
 struct ClockPage {
   // Each reading takes time, so a loop that watches the clock ends.

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "sim/programs/kernel/elf_file.h"
 #include "sim/programs/tracer/traced_thread.h"
 
 namespace sim::programs {
@@ -41,20 +42,6 @@ std::string NoteOfFiles(const std::vector<Mapping>& mappings) {
   return CoreNote(NT_FILE, RawBytes(std::array{count, kPageBytes}) + ranges + names);
 }
 
-Elf64_Ehdr CoreHeader(std::size_t segments) {
-  Elf64_Ehdr header{};
-  std::memcpy(header.e_ident, ELFMAG, SELFMAG);
-  header.e_ident[EI_CLASS] = ELFCLASS64;
-  header.e_ident[EI_DATA] = ELFDATA2LSB;
-  header.e_ident[EI_VERSION] = header.e_version = EV_CURRENT;
-  header.e_type = ET_CORE;
-  header.e_machine = EM_X86_64;
-  header.e_phoff = header.e_ehsize = sizeof header;
-  header.e_phentsize = sizeof(Elf64_Phdr);
-  header.e_phnum = segments;
-  return header;
-}
-
 // Pages of zeros, and those that cannot be read, stay holes.
 void CopyPages(Memory& memory, const Elf64_Phdr& segment, std::ofstream& file) {
   std::string page(kPageBytes, '\0');
@@ -82,7 +69,9 @@ bool TracedThread::WriteCore(const std::string& path, const std::map<int, const 
   }
   std::ifstream vector(absl::StrCat("/proc/", id_, "/auxv"));
   std::vector<Mapping> mappings = Mappings();
-  notes += CoreNote(NT_AUXV, {std::istreambuf_iterator<char>(vector), {}}) + NoteOfFiles(mappings);
+  const std::string real_vector(std::istreambuf_iterator<char>(vector), {});
+  notes +=
+      CoreNote(NT_AUXV, process_->has_fixed_layout ? process_->auxiliary_vector : real_vector) + NoteOfFiles(mappings);
   std::erase_if(mappings, [](const Mapping& one) {
     return one.permissions[0] != 'r' || (one.permissions[2] == 'x' && IsRealFile(one)) ||
            one.end - one.begin > kLargestSegment;
@@ -98,7 +87,7 @@ bool TracedThread::WriteCore(const std::string& path, const std::map<int, const 
     offset += size;
   }
   std::ofstream file(path, std::ios::binary);
-  file << RawBytes(CoreHeader(segments.size()));
+  file << RawBytes(ElfHeader(ET_CORE, segments.size()));
   for (const Elf64_Phdr& segment : segments) file << RawBytes(segment);
   file << notes;
   for (std::size_t i = 1; i < segments.size(); ++i) CopyPages(*this, segments[i], file);

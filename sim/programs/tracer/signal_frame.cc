@@ -42,7 +42,8 @@ constexpr std::uint64_t kDirectionFlag = 0x400;
 // The floating-point and vector registers, in the layout of XSAVE.
 struct VectorState {
   // The part before AMX, which no program is granted. The rest would overflow a small alternate stack.
-  [[nodiscard]] std::size_t saved() const { return std::min<std::size_t>(place.iov_len, 2696); }
+  static constexpr std::size_t kMostSaved = 2696;
+  [[nodiscard]] std::size_t saved() const { return std::min(place.iov_len, kMostSaved); }
 
   std::array<char, std::size_t{16} << 10> bytes{};
   iovec place{bytes.data(), bytes.size()};
@@ -53,8 +54,9 @@ struct VectorState {
 void TracedThread::EnterHandler(const HandlerEntry& entry) {
   VectorState vectors;
   Trace(PTRACE_GETREGSET, NT_X86_XSTATE, &vectors.place);
-  const Address vectors_at = (entry.stack_top.value_or(registers_.rsp - kRedZone) - vectors.saved()) / 64 * 64;
-  Write(vectors_at, {vectors.bytes.data(), vectors.saved()});
+  const std::size_t size = process_->has_fixed_processor ? VectorState::kMostSaved : vectors.saved();
+  const Address vectors_at = (entry.stack_top.value_or(registers_.rsp - kRedZone) - size) / 64 * 64;
+  Write(vectors_at, {vectors.bytes.data(), size});
 
   SignalFrame frame{};
   frame.restorer = entry.restorer;

@@ -4,6 +4,8 @@
 #include "absl/cleanup/cleanup.h"
 #include "sim/programs/kernel/scheduler.h"
 #include "sim/programs/machine.h"
+#include "sim/programs/tracer/decoder.h"
+#include "sim/programs/tracer/fixed_processor.h"
 #include "sim/programs/tracer/tracer.h"
 
 namespace sim::programs {
@@ -11,6 +13,22 @@ namespace sim::programs {
 std::unique_ptr<Machine> MakeMachine(MachinePlan plan, Hardware& hardware) {
   std::FILE* call_log = std::getenv("FAULTLINE_PRINT_CALLS") != nullptr ? stderr : nullptr;
   return MakeMachine(std::move(plan), hardware, Tracer::OfThisThread(), call_log);
+}
+
+std::vector<std::string> GapsInPortability() {
+  std::vector<std::string> gaps;
+  const auto is_lacking = [tracer = Tracer::OfThisThread()](std::uint32_t leaf) {
+    return PossibleFeatures(leaf, tracer->Cpuid(leaf, 0)) != FixedCpuid(leaf, 0);
+  };
+  if (std::ranges::any_of(kLeavesOfFeatures, is_lacking))
+    gaps.emplace_back("this processor lacks a part of x86-64-v3 or AES, so programs choose other code here");
+  if (!Decoder().works()) {
+    gaps.push_back(std::string("this build lacks Capstone, so xgetbv ") +
+                   (CanTrapCpuid() ? "shows" : "and cpuid show") + " the real processor");
+  } else if (!CanTrapCpuid()) {
+    gaps.emplace_back("this machine cannot trap cpuid, so generated code other than Java's sees the real processor");
+  }
+  return gaps;
 }
 
 // Runs a copy of faultline itself up to its first system call.
@@ -24,6 +42,7 @@ std::string WhyProgramsCannotRun() {
     cpu->Resume({}, {});
     cpu->Map({0, kPageBytes, PROT_READ, MAP_PRIVATE}, self, false);
     cpu->EnterHandler({});
+    tracer->Load({.backing = self, .arguments = {"faultline"}, .has_fixed_layout = true});
     return "";
   } catch (const std::runtime_error& refusal) {
     return refusal.what();

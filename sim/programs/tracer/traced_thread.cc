@@ -51,7 +51,7 @@ TracedProcess::~TracedProcess() {
 // The first thread stays stopped until the process ends, because the kernel reports its exit only after all others.
 TracedThread::~TracedThread() {
   if (id_ == process_->id) return;
-  const user_regs_struct exiting = RegistersFor(kGadgetAddress, SYS_exit, {});
+  const user_regs_struct exiting = RegistersFor(process_->vdso + kGadgetOffset, SYS_exit, {});
   ptrace(PTRACE_SETREGS, id_, nullptr, &exiting);
   Reap(id_);
 }
@@ -107,8 +107,11 @@ Stop TracedThread::RunToStop() {
     // If the process is killed, a wait for its first thread alone would never end.
     const int status = Wait(id_ == process_->id ? -process_->group : id_);
     Trace(PTRACE_GETREGS, 0, &registers_);
-    if (status >> 8 == PTRACE_EVENT_SECCOMP)
-      return {.number = r.orig_rax, .arguments = {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
+    if (status >> 8 == PTRACE_EVENT_SECCOMP) {
+      const Stop call{.number = r.orig_rax, .arguments = {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
+      if (ServeMemoryCall(call)) continue;
+      return call;
+    }
     if (status == SIGSTOP && tracer_.watchdog().Expired()) {
       throw Unsupported(absl::StrCat("computes for ", Watchdog::kLimit.count(), " s without a system call, at ",
                                      Place(), "; no other thread can run meanwhile"));
@@ -117,7 +120,8 @@ Stop TracedThread::RunToStop() {
     Trace(PTRACE_GETSIGINFO, 0, &info);
     if (info.si_code <= 0) continue;  // sent from outside the simulation
     if (status == SIGSYS) throw Unsupported("makes a 32-bit system call at " + Place());
-    if (status == SIGSEGV && info.si_code == SI_KERNEL && (EmulateTimeStampCounter() || EmulateCpuid())) continue;
+    if (status == SIGSEGV && info.si_code == SI_KERNEL && (EmulateTimeStampCounter() || EmulateQuery())) continue;
+    if (status == SIGSEGV && LookAtGeneratedCode(std::bit_cast<Address>(info.si_addr))) continue;
     return {.fault = status, .fault_code = info.si_code, .fault_address = std::bit_cast<Address>(info.si_addr)};
   }
 }
@@ -136,13 +140,13 @@ bool TracedThread::EmulateTimeStampCounter() {
   return true;
 }
 
-bool TracedThread::EmulateCpuid() {
-  if ((ptrace(PTRACE_PEEKTEXT, id_, registers_.rip, nullptr) & 0xFFFF) != 0xA20F) return false;
-  const std::array<std::uint32_t, 4> answer = tracer_.Cpuid(registers_.rax, registers_.rcx);
-  std::size_t next = 0;
-  for (auto* target : {&registers_.rax, &registers_.rbx, &registers_.rcx, &registers_.rdx}) *target = answer[next++];
-  registers_.rip += 2;
-  return true;
+std::uint8_t TracedThread::Poke(Address address, std::uint8_t byte) {
+  using Word = std::array<std::uint8_t, sizeof(Address)>;
+  const Address aligned = address - address % sizeof(Word);
+  auto word = std::bit_cast<Word>(ptrace(PTRACE_PEEKTEXT, id_, aligned, nullptr));
+  std::swap(word[address - aligned], byte);
+  Trace(PTRACE_POKETEXT, aligned, std::bit_cast<void*>(word));
+  return byte;
 }
 
 void TracedThread::Repeat(std::uint64_t number) {
@@ -197,7 +201,7 @@ Result TracedThread::CallAt(Address gadget, std::uint64_t number, const Argument
 }
 
 Result TracedThread::Native(std::uint64_t number, const Arguments& arguments) {
-  return CallAt(kGadgetAddress, number, arguments);
+  return number == SYS_mmap && process_->has_fixed_layout ? PlaceMapping(arguments) : Direct(number, arguments);
 }
 
 Result TracedThread::FirstNative(std::uint64_t number, const Arguments& arguments) {
@@ -214,12 +218,13 @@ Result TracedThread::FirstNative(std::uint64_t number, const Arguments& argument
 }
 
 Result TracedThread::Map(Arguments arguments, int backing, bool written_through) {
-  const Address path = tracer_.Share(absl::StrCat("/proc/", getpid(), "/fd/", backing));
+  const Address path = process_->vdso + tracer_.Share(absl::StrCat("/proc/", getpid(), "/fd/", backing));
   const Result opened = Native(SYS_open, {path, static_cast<std::uint64_t>(written_through ? O_RDWR : O_RDONLY)});
   if (opened < 0) KernelRefuses("access to /proc", static_cast<int>(-opened));
   arguments[4] = static_cast<std::uint64_t>(opened);
   const Result result = Native(SYS_mmap, arguments);
   Native(SYS_close, {arguments[4]});
+  if (result >= 0) PatchSites(backing, static_cast<Address>(result), arguments);
   return result;
 }
 
@@ -229,7 +234,7 @@ void TracedThread::TrapProtection() {
                                                 BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mprotect, 0, 1),
                                                 BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
                                                 BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)}};
-  tracer_.AddFilter(*this, {reinterpret_cast<const char*>(kFilter.data()), sizeof kFilter});
+  tracer_.AddFilter(*this, process_->vdso, {reinterpret_cast<const char*>(kFilter.data()), sizeof kFilter});
 }
 
 // The first mapping lies at least 128 MiB below the stack (mmap_base).
@@ -250,7 +255,7 @@ std::unique_ptr<Cpu> TracedThread::Clone(std::uint64_t flags, Address stack, Add
   auto child = std::make_unique<TracedThread>(
       tracer_, is_thread ? process_ : std::make_shared<TracedProcess>(id, process_->group), id);
   child->Wait(id);
-  child->process_->traps_cpuid = process_->traps_cpuid;
+  if (!is_thread) static_cast<TracedMemory&>(*child->process_) = *process_;
   child->registers_ = registers_;
   child->Return(0);
   if (stack != 0) child->registers_.rsp = stack;

@@ -14,10 +14,21 @@ namespace sim::programs {
 
 // The instructions `syscall; int3`, with which the tracer makes a call in a thread's name.
 inline constexpr std::uint64_t kGadget = 0xCC050F;
-inline constexpr Address kGadgetAddress = kClockPageAddress - sizeof kGadget;
+inline constexpr std::uint64_t kGadgetOffset = kVdsoBytes - sizeof kGadget;  // in the vDSO
+
+// The part of a process that a child copies.
+struct TracedMemory {
+  Address vdso = 0;
+  bool traps_cpuid = false;
+  bool has_fixed_layout = false;  // these two are as in Image
+  bool has_fixed_processor = false;
+  std::string auxiliary_vector;                                   // empty: the real kernel has it
+  std::vector<std::pair<Address, std::uint64_t>> generated_code;  // the watched mappings, with their sizes
+  int looks_at_generated_code = 0;                                // that remain
+};
 
 // The destructor kills and reaps the process.
-struct TracedProcess {
+struct TracedProcess : TracedMemory {
   TracedProcess(pid_t of_process, pid_t of_group) : id(of_process), group(of_group) {}
   TracedProcess(const TracedProcess&) = delete;
   TracedProcess& operator=(const TracedProcess&) = delete;
@@ -25,7 +36,6 @@ struct TracedProcess {
 
   pid_t id;
   pid_t group;
-  bool traps_cpuid = false;
 };
 
 class TracedThread final : public Cpu {
@@ -36,6 +46,9 @@ class TracedThread final : public Cpu {
 
   // Takes control of a new process, and makes a call before the gadget is mapped.
   Result FirstNative(std::uint64_t number, const Arguments& arguments);
+
+  // elf_loader.cc: replaces the stub by the program. The process has the image's two files under these descriptors.
+  void LoadProgram(const Image& image, int program, int interpreter);
 
   void Read(Address address, std::span<char> bytes) override;
   void Write(Address address, std::string_view bytes) override;
@@ -52,6 +65,7 @@ class TracedThread final : public Cpu {
   Result Native(std::uint64_t number, const Arguments& arguments) override;
   Result Map(Arguments arguments, int backing, bool written_through) override;
   [[nodiscard]] std::vector<Mapping> Mappings() const override;
+  void WatchGeneratedCode() override;  // processor.cc
   void TrapProtection() override;
   void LimitStack(std::uint64_t bytes) override;
   bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) override;  // core_file.cc
@@ -67,8 +81,29 @@ class TracedThread final : public Cpu {
   Result CallAt(Address gadget, std::uint64_t number, const Arguments& arguments);
   Stop RunToStop();
   bool EmulateTimeStampCounter();
-  bool EmulateCpuid();
   [[nodiscard]] std::string Place() const;
+  Result Direct(std::uint64_t number, const Arguments& arguments) {
+    return CallAt(process_->vdso + kGadgetOffset, number, arguments);
+  }
+  // Changes a byte, also of code. Returns its old value.
+  std::uint8_t Poke(Address address, std::uint8_t byte);
+
+  // --- elf_loader.cc ---
+  // Returns the difference between its addresses in memory and in the file.
+  Address LoadSegments(int backing, int descriptor, bool is_interpreter);
+
+  // --- placement.cc ---
+  // True: the call concerns only private memory, and has been made.
+  bool ServeMemoryCall(const Stop& call);
+  Result PlaceMapping(Arguments arguments);
+  Result MoveMapping(const Arguments& arguments);
+
+  // --- processor.cc ---
+  // The arguments are those of an mmap that has returned this address.
+  void PatchSites(int backing, Address address, const Arguments& arguments);
+  bool EmulateQuery();
+  // True: watching has caused this fault, and the thread may go on.
+  bool LookAtGeneratedCode(Address fault);
 
   Tracer& tracer_;
   std::shared_ptr<TracedProcess> process_;

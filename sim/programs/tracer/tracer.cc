@@ -12,6 +12,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include <cstdlib>
 #include <cstring>
 #include <system_error>
 
@@ -24,9 +25,11 @@ namespace {
 
 constexpr std::size_t kSharedBytes = kVdsoBytes + kPageBytes;
 constexpr std::size_t kScratchOffset = kVdsoBytes + sizeof(ClockPage);
-// The only descriptors of a new process. It closes both before its first instruction.
-constexpr int kProgramDescriptor = 0;
-constexpr int kSharedDescriptor = 1;
+// ThreadSanitizer refuses the early address.
+constexpr Address kEarlyVdsoAddress = 0x6F00'0000'0000, kVdsoAddress = Image::kTopOfMappings - kSharedBytes;
+// The only descriptors of a new process. It closes them before its first instruction.
+constexpr int kExecutedDescriptor = 0, kSharedDescriptor = 1, kProgramDescriptor = 2, kInterpreterDescriptor = 3;
+constexpr int kDescriptors = 4;
 
 std::vector<const char*> PointersTo(const std::vector<std::string>& strings) {
   std::vector<const char*> pointers;
@@ -38,19 +41,20 @@ std::vector<const char*> PointersTo(const std::vector<std::string>& strings) {
 
 // The child shares faultline's memory until its execve, so it only makes system calls.
 struct Launch {
-  int program;
-  int shared_file;
+  std::array<int, kDescriptors> files;
   std::vector<const char*> arguments;
   std::vector<const char*> environment;
   pid_t parent = getpid();
   const char* refused = nullptr;
   int error = 0;
 
-  [[nodiscard]] bool KeepOnlyTwoDescriptors() const {
-    const int first = fcntl(program, F_DUPFD, 2);
-    const int second = fcntl(shared_file, F_DUPFD, 2);
-    return dup3(first, kProgramDescriptor, O_CLOEXEC) >= 0 && dup2(second, kSharedDescriptor) >= 0 &&
-           syscall(SYS_close_range, 2, ~0U, 0) == 0;
+  [[nodiscard]] bool KeepOnlyOwnDescriptors() const {
+    std::array<int, kDescriptors> copies = files;
+    for (int& copy : copies) copy = fcntl(copy, F_DUPFD, kDescriptors);
+    for (int fd = 0; fd < kDescriptors; ++fd) {
+      if (dup3(copies[fd], fd, fd == kExecutedDescriptor ? O_CLOEXEC : 0) < 0) return false;
+    }
+    return syscall(SYS_close_range, kDescriptors, ~0U, 0) == 0;
   }
 
   // Returns the facility that failed.
@@ -64,7 +68,7 @@ struct Launch {
     if (ptrace(PTRACE_TRACEME, 0, nullptr, nullptr) != 0) return "ptrace";
     if (personality(ADDR_NO_RANDOMIZE) < 0) return "personality(ADDR_NO_RANDOMIZE)";
     if (setrlimit(RLIMIT_STACK, &stack) != 0 || setrlimit(RLIMIT_CORE, &kNoCoreDump) != 0) return "a stack of 8 MiB";
-    if (!KeepOnlyTwoDescriptors()) return "close_range";
+    if (!KeepOnlyOwnDescriptors()) return "close_range";
     if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) != 0) return "PR_SET_NO_NEW_PRIVS";
     if (prctl(PR_SET_TSC, PR_TSC_SIGSEGV) != 0) return "PR_SET_TSC";
     return nullptr;
@@ -74,7 +78,7 @@ struct Launch {
     Launch& launch = *static_cast<Launch*>(self);
     launch.refused = launch.Prepare();
     if (launch.refused == nullptr)
-      syscall(SYS_execveat, kProgramDescriptor, "", launch.arguments.data(), launch.environment.data(), AT_EMPTY_PATH);
+      syscall(SYS_execveat, kExecutedDescriptor, "", launch.arguments.data(), launch.environment.data(), AT_EMPTY_PATH);
     launch.error = errno;
     return 1;
   }
@@ -104,7 +108,7 @@ void Demand(Result result, std::string_view facility) {
 // The name is writable, as on Linux: programs pass it to dirname(3).
 Address PlaceName(TracedThread& thread, const std::string& name) {
   const std::string_view bytes(name.c_str(), name.size() + 1);
-  CHECK(Image::kNameAddress + bytes.size() < kVdsoAddress);
+  CHECK(Image::kNameAddress + bytes.size() < kEarlyVdsoAddress);
   Demand(thread.Native(SYS_mmap, {Image::kNameAddress, bytes.size(), PROT_READ | PROT_WRITE,
                                   MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED}),
          "private memory");
@@ -116,14 +120,27 @@ void RewriteAuxiliaryVector(TracedThread& cpu, const Image& image) {
   for (Address at = image.AuxiliaryVectorOn(cpu.stack());; at += 16) {
     const auto [type, value] = cpu.Get<std::array<std::uint64_t, 2>>(at);
     if (type == AT_NULL) return;
-    if (type == AT_SYSINFO_EHDR) cpu.Put(at + 8, kVdsoAddress);
+    if (type == AT_SYSINFO_EHDR) cpu.Put(at + 8, kEarlyVdsoAddress);
     if (type == AT_EXECFN && !image.name.empty()) cpu.Put(at + 8, PlaceName(cpu, image.name));
     if (type == AT_RANDOM) cpu.Put(value, image.random);
     if (type >= AT_UID && type <= AT_EGID) cpu.Put<std::uint64_t>(at + 8, kUser);
   }
 }
 
+int OpenStub() {
+  const std::string bytes = StubProgram();
+  const int file = memfd_create("stub", MFD_CLOEXEC);
+  if (file < 0 || write(file, bytes.data(), bytes.size()) != std::ssize(bytes)) KernelRefuses("memfd_create");
+  return file;
+}
+
 }  // namespace
+
+// Allowing the instruction fails with ENODEV if it cannot be forbidden (arch_prctl(2)).
+bool CanTrapCpuid() {
+  static const bool kHasFacility = syscall(SYS_arch_prctl, ARCH_SET_CPUID, 1) == 0;
+  return kHasFacility && std::getenv("FAULTLINE_NO_CPUID_FAULT") == nullptr;
+}
 
 void KernelRefuses(std::string_view facility, int error) {
   throw CannotRun("the kernel refuses " + std::string(facility) + ": " + std::generic_category().message(error));
@@ -150,24 +167,25 @@ Tracer::Tracer() : shared_file_(memfd_create("vdso", MFD_CLOEXEC)) {
   getrlimit(RLIMIT_NOFILE, &descriptors);
   descriptors.rlim_cur = descriptors.rlim_max;
   setrlimit(RLIMIT_NOFILE, &descriptors);
-  CHECK(kVdsoImage.size() <= kGadgetAddress - kVdsoAddress);
+  CHECK(kVdsoImage.size() <= kGadgetOffset);
   kVdsoImage.copy(shared_, kVdsoImage.size());
-  std::memcpy(shared_ + (kGadgetAddress - kVdsoAddress), &kGadget, sizeof kGadget);
+  std::memcpy(shared_ + kGadgetOffset, &kGadget, sizeof kGadget);
 }
 
 Tracer::~Tracer() {
   munmap(shared_, kSharedBytes);
+  if (stub_file_ >= 0) close(stub_file_);
   close(shared_file_);
 }
 
 Address Tracer::Share(std::string_view bytes) {
   CHECK(kScratchOffset + bytes.size() < kSharedBytes);
   shared_[kScratchOffset + bytes.copy(shared_ + kScratchOffset, bytes.size())] = '\0';
-  return kVdsoAddress + kScratchOffset;
+  return kScratchOffset;
 }
 
-void Tracer::AddFilter(Cpu& thread, std::string_view instructions) {
-  const Address filter = Share(instructions);
+void Tracer::AddFilter(Cpu& thread, Address vdso, std::string_view instructions) {
+  const Address filter = vdso + Share(instructions);
   const Address header = filter + instructions.size();  // a struct sock_fprog
   thread.Put(header, std::array<std::uint64_t, 2>{instructions.size() / sizeof(sock_filter), filter});
   Demand(thread.Native(SYS_seccomp, {SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, header}), "seccomp");
@@ -195,22 +213,27 @@ std::array<std::uint32_t, 4> Tracer::Cpuid(std::uint32_t leaf, std::uint32_t sub
 }
 
 std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
-  const pid_t id =
-      Launch{image.backing, shared_file_, PointersTo(image.arguments), PointersTo(image.environment)}.Start();
+  if (stub_file_ < 0) stub_file_ = OpenStub();
+  const std::array files{image.has_fixed_layout ? stub_file_ : image.backing, shared_file_, image.backing,
+                         image.interpreter < 0 ? image.backing : image.interpreter};
+  const pid_t id = Launch{files, PointersTo(image.arguments), PointersTo(image.environment)}.Start();
   const auto process = std::make_shared<TracedProcess>(id, id);
+  const Address vdso = process->vdso = image.has_fixed_layout ? kVdsoAddress : kEarlyVdsoAddress;
+  process->has_fixed_layout = image.has_fixed_layout;
+  process->has_fixed_processor = image.has_fixed_processor;
   auto thread = std::make_unique<TracedThread>(*this, process, id);
-  Demand(thread->FirstNative(
-             SYS_mmap, {kVdsoAddress, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),
+  Demand(thread->FirstNative(SYS_mmap,
+                             {vdso, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),
          "an executable mapping of a memfd");
-  Demand(thread->Native(SYS_mmap, {kClockPageAddress, kPageBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
+  Demand(thread->Native(SYS_mmap, {vdso + kVdsoBytes, kPageBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
                                    kSharedDescriptor, kVdsoBytes}),
          "shared memory");
-  thread->Native(SYS_close, {kSharedDescriptor});
-
+  if (image.has_fixed_layout) thread->LoadProgram(image, kProgramDescriptor, kInterpreterDescriptor);
+  thread->Native(SYS_close_range, {0, kDescriptors});
   process->traps_cpuid =
-      image.traps_cpuid && thread->Native(SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;  // not all processors can
-  AddFilter(*thread, kSeccompFilter);
-  RewriteAuxiliaryVector(*thread, image);
+      image.traps_cpuid && CanTrapCpuid() && thread->Native(SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
+  AddFilter(*thread, vdso, image.has_fixed_layout ? kSeccompFilterOfFixedLayout : kSeccompFilter);
+  if (!image.has_fixed_layout) RewriteAuxiliaryVector(*thread, image);
   return thread;
 }
 

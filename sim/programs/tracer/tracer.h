@@ -20,6 +20,12 @@ namespace sim::programs {
 // Throws CannotRun.
 [[noreturn]] void KernelRefuses(std::string_view facility, int error = errno);
 
+// elf_loader.cc: a program that does nothing. The real kernel starts it, and the tracer then loads the real one.
+std::string StubProgram();
+
+// Whether this machine can trap cpuid. The variable FAULTLINE_NO_CPUID_FAULT makes it act like one that cannot.
+bool CanTrapCpuid();
+
 class Tracer final : public Loader {
  public:
   // The machines of one thread share a tracer.
@@ -35,11 +41,11 @@ class Tracer final : public Loader {
   void TrapOwnCpuid(bool traps);
   ClockPage& clock() { return *reinterpret_cast<ClockPage*>(shared_ + kVdsoBytes); }
   Watchdog& watchdog() { return watchdog_; }
-  // Makes a few bytes readable in every process, until the next call. Returns their address there.
+  // Makes a few bytes readable in every process, until the next call. Returns their distance from its vDSO.
   Address Share(std::string_view bytes);
 
   // Adds a seccomp filter to all threads of the process.
-  void AddFilter(Cpu& thread, std::string_view instructions);
+  void AddFilter(Cpu& thread, Address vdso, std::string_view instructions);
   // The real processor's answer, without the sources of randomness and the number of the core.
   std::array<std::uint32_t, 4> Cpuid(std::uint32_t leaf, std::uint32_t subleaf);
 
@@ -47,6 +53,7 @@ class Tracer final : public Loader {
   Watchdog watchdog_;
   OneCore core_;
   int shared_file_ = -1;
+  int stub_file_ = -1;
   bool traps_own_cpuid_ = false;
   char* shared_ = nullptr;
   std::map<std::pair<std::uint32_t, std::uint32_t>, std::array<std::uint32_t, 4>>

@@ -56,11 +56,14 @@ TEST(TracedMachine, ACoreFileNamesItsProgramWhereverThatIsMapped) {
   EXPECT_THAT(lone.machine->CoreFiles().at(0).executable, testing::HasSubstr("/ld-"));
 }
 
-TEST(TracedMachine, CpuidHidesRdrandWhereItCanBeTrapped) {
+TEST(TracedMachine, CpuidHidesRdrandAlwaysAndInEarlyEditionsWhereItCanBeTrapped) {
   std::ostringstream flags;
   flags << std::ifstream("/proc/cpuinfo").rdbuf();
   const auto has = [&](const char* flag) { return flags.str().find(flag) != std::string::npos; };
-  EXPECT_THAT(LoneMachine(PlanToRun({GUESTS "/chance"})).RunFor(),
+  MachinePlan plan = PlanToRun({GUESTS "/chance"});
+  EXPECT_THAT(LoneMachine(plan).RunFor(), testing::HasSubstr("lacks rdrand"));
+  plan.kernel.edition = 2;
+  EXPECT_THAT(LoneMachine(plan).RunFor(),
               testing::HasSubstr(has(" rdrand") && !has(" cpuid_fault") ? "has rdrand" : "lacks rdrand"));
 }
 

@@ -89,7 +89,11 @@ TEST(NameSpace, AProgramInAHiddenFolderKeepsItsLibraries) {
   EXPECT_EQ(m.Read(real.path + "/prefix/bin/../lib/library"), "real");
   EXPECT_EQ(m.Read(real.path + "/modules/a.py"), "real");
   EXPECT_EQ(m.Read(real.path + "/other/file"), "none");
-  EXPECT_EQ(m.kernel.files.LoadedFiles(), std::set{fs::canonical(real.path + "/modules/a.py").string()});
+  std::set<std::string> code;
+  for (const auto& [place, input] : m.kernel.files.inputs()) {
+    if (input.is_code) code.insert(input.file.contents);
+  }
+  EXPECT_EQ(code, std::set{fs::canonical(real.path + "/modules/a.py").string()});
 }
 
 std::string StatusAndEntries(const RealFolder& real) {

@@ -44,7 +44,7 @@ ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& lim
   if (!trial.status.ok()) return trial;
   trial.charge = CostOf(trial.report);
   for (const sim::programs::NodeReport& node : trial.report.programs->nodes) trial.calls += node.calls;
-  *trial.report.programs = {.loaded = std::move(trial.report.programs->loaded),
+  *trial.report.programs = {.inputs = std::move(trial.report.programs->inputs),
                             .storm_began = trial.report.programs->storm_began};
   return trial;
 }

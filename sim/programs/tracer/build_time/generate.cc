@@ -8,6 +8,8 @@
 #include <cstdlib>
 #include <initializer_list>
 
+#include "sim/programs/generated.h"
+
 namespace {
 
 void Require(bool holds, const char* step) {
@@ -16,8 +18,9 @@ void Require(bool holds, const char* step) {
   std::exit(1);
 }
 
-// Every call stops its thread, except those that change only the process's private memory.
-std::FILE* CompileFilter() {
+// Every call stops its thread, except those that change only the process's private memory. With a fixed layout,
+// the tracer also sees large mappings (placement.cc) and those for generated code (processor.cc).
+std::FILE* CompileFilter(bool has_fixed_layout) {
   // The build machine's kernel must not decide which actions exist.
   Require(seccomp_api_set(1) == 0, "seccomp_api_set");
   scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRACE(0));
@@ -25,9 +28,20 @@ std::FILE* CompileFilter() {
   const auto allow = [&](int call, std::initializer_list<scmp_arg_cmp> conditions) {
     Require(seccomp_rule_add_array(filter, SCMP_ACT_ALLOW, call, conditions.size(), conditions.begin()) == 0, "a rule");
   };
-  for (const int call : {SCMP_SYS(brk), SCMP_SYS(mprotect), SCMP_SYS(mremap), SCMP_SYS(munmap)}) allow(call, {});
+  for (const int call : {SCMP_SYS(brk), SCMP_SYS(mprotect), SCMP_SYS(munmap)}) allow(call, {});
   constexpr scmp_datum_t kKindOfMapping = MAP_TYPE | MAP_ANONYMOUS | MAP_HUGETLB | MAP_LOCKED;
-  allow(SCMP_SYS(mmap), {{3, SCMP_CMP_MASKED_EQ, kKindOfMapping, MAP_PRIVATE | MAP_ANONYMOUS}});
+  constexpr scmp_arg_cmp kIsPrivate{3, SCMP_CMP_MASKED_EQ, kKindOfMapping, MAP_PRIVATE | MAP_ANONYMOUS};
+  if (has_fixed_layout) {
+    constexpr scmp_datum_t kLargeSizes = ~(sim::programs::kHugePageBytes - 1);
+    constexpr scmp_arg_cmp kIsData{2, SCMP_CMP_MASKED_EQ, PROT_EXEC, 0};
+    allow(SCMP_SYS(mmap), {{1, SCMP_CMP_MASKED_EQ, kLargeSizes, 0}, kIsData, kIsPrivate});
+    allow(SCMP_SYS(mmap),
+          {kIsData, {3, SCMP_CMP_MASKED_EQ, kKindOfMapping | MAP_FIXED, kIsPrivate.datum_b | MAP_FIXED}});
+    allow(SCMP_SYS(mremap), {{2, SCMP_CMP_MASKED_EQ, kLargeSizes, 0}});
+  } else {
+    allow(SCMP_SYS(mmap), {kIsPrivate});
+    allow(SCMP_SYS(mremap), {});
+  }
   allow(SCMP_SYS(madvise), {{2, SCMP_CMP_EQ, MADV_DONTNEED, 0}});
   for (const scmp_datum_t request : {ARCH_SET_FS, ARCH_GET_FS, ARCH_SET_GS, ARCH_GET_GS})
     allow(SCMP_SYS(arch_prctl), {{0, SCMP_CMP_EQ, request, 0}});
@@ -62,7 +76,8 @@ int main(int count, char** arguments) {
   Require(count == 2, "reading the arguments");
   std::puts("#include \"sim/programs/generated.h\"\nnamespace sim::programs {\nusing namespace std::literals;");
   PrintBytes("kVdsoImage", std::fopen(arguments[1], "rb"));
-  PrintBytes("kSeccompFilter", CompileFilter());
+  PrintBytes("kSeccompFilter", CompileFilter(false));
+  PrintBytes("kSeccompFilterOfFixedLayout", CompileFilter(true));
   PrintCallNames();
   std::puts("}");
 }

@@ -9,10 +9,14 @@
 #include "sim/programs/tracer/clock_page.h"
 
 namespace sim::programs {
+
+// The linker defines it.
+[[gnu::visibility("hidden")]] extern char vdso_beginning[] asm("__ehdr_start");
+
 namespace {
 
 int ReadClock(clockid_t clock, timespec* time) {
-  auto& page = *std::bit_cast<ClockPage*>(kClockPageAddress);
+  auto& page = *std::bit_cast<ClockPage*>(std::bit_cast<std::uint64_t>(&vdso_beginning[0]) + kVdsoBytes);
   const bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
   const bool monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
   if (!(wall || monotonic) || page.readings >= ClockPage::kMostReadings) {
