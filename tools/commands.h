@@ -31,6 +31,9 @@ int PrintErrors(const absl::Status& status);
 // Like PrintErrors, for a picture that could not be made. The cause may also be an interruption or non-determinism.
 int PrintPictureError(const absl::Status& status);
 
+// The contents of a pack may be private, so even a quiet command lists them. With JSON, that goes to standard error.
+void PrintPack(const std::string& contents, const OutputOptions& output);
+
 // These print on standard error.
 void PrintNote(const std::string& text);
 // The input files that were skipped because they hold no traces, and the length of a recording that makes runs long.

@@ -68,6 +68,8 @@ struct ReplayOptions {
   bool allow_empty = false;                 // a folder may be missing or have no seed file
   std::uint64_t max_events = 200'000'000;   // for the runs that check the fix of one file
   std::uint32_t jobs = 1;
+  std::string pack{};                       // to write; empty: none
+  std::vector<std::string> replacements{};  // of files in a pack
 };
 
 struct ShrinkCommandOptions {
@@ -97,6 +99,7 @@ struct FuzzOptions {
   bool violations_fail = true;        // false: violations do not change the exit code
   bool default_runs = false;          // `runs` was not typed, so programs get fewer
   bool default_shrink_events = true;  // `shrink_events` was not typed, so large runs get more
+  bool packs = false;                 // each finding of programs also gets a pack
 };
 
 // One run of a scenario, and a question about it.

@@ -10,6 +10,7 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/seed_file.h"
+#include "scenarios/roots/pack.h"
 #include "tools/commands.h"
 #include "tools/experiments/casting.h"
 
@@ -68,7 +69,8 @@ void AddRunChoice(Command& command, RunChoice& choice) {
 }
 
 absl::StatusOr<ChosenRun> LoadChosenRun(const std::string& input, const RunChoice& choice) {
-  if (scenarios::HasEnding(input, ".seed") || scenarios::KindOfFile(input) == scenarios::FileKind::kSeedFile)
+  if (scenarios::HasEnding(input, ".seed") || scenarios::HasEnding(input, scenarios::kPackEnding) ||
+      scenarios::KindOfFile(input) == scenarios::FileKind::kSeedFile)
     return LoadChosenSeedFile(input, choice);
   absl::StatusOr<Experiment> experiment = PrepareOn(choice.protocol, input, choice.sets, choice.traces);
   if (!experiment.ok()) return experiment.status();

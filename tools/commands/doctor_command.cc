@@ -109,6 +109,14 @@ std::string TracingOfPrograms() {
   return why_not.empty() ? "tracing works" : "cannot run: " + why_not;
 }
 
+std::string PortabilityOfPrograms() {
+  if (!sim::programs::WhyProgramsCannotRun().empty()) return "programs cannot run";
+  std::vector<std::string> gaps = sim::programs::GapsInPortability();
+  if (gaps.empty()) gaps.emplace_back("programs see the fixed processor");
+  return absl::StrJoin(gaps, "; ") +
+         "; open on every machine: rdrand without cpuid, and approximations such as rsqrtss";
+}
+
 std::string InstalledServers() {
   std::vector<std::string> installed, missing;
   for (const std::string& name : scenarios::ProgramScenarios()) {
@@ -132,7 +140,8 @@ Facts Describe() {
           {"environment", Environment()},
           {"invariants", JudgedExamples()},
           {"programs", TracingOfPrograms()},
-          {"servers", InstalledServers()}};
+          {"servers", InstalledServers()},
+          {"portability", PortabilityOfPrograms()}};
 }
 
 int PrintFacts(bool json) {

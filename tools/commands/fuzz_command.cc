@@ -15,6 +15,7 @@
 #include "tools/commands/command.h"
 #include "tools/commands/perturbation.h"
 #include "tools/experiments/casting.h"
+#include "tools/experiments/packing.h"
 #include "tools/experiments/verdict.h"
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_report.h"
@@ -182,6 +183,7 @@ class FuzzSession {
   void Remark(const FuzzTarget& target, const sim::Report& report);
   void Annotate(const Discovery& discovery);
   absl::Status WriteStats();
+  [[nodiscard]] int PackFindings() const;
   [[nodiscard]] std::string NeverChecked() const;
   int Conclude(int code);
   std::vector<TestCase> TestCases() const;
@@ -335,6 +337,24 @@ absl::Status FuzzSession::WriteStats() {
   return corpus_.WriteStats(StatsJson(results_, results_.runs - runs_before_, seconds));
 }
 
+// Returns the exit code. A resumed campaign also packs its earlier findings.
+int FuzzSession::PackFindings() const {
+  int code = kAsExpected;
+  std::set<std::string> folders;
+  for (const auto& [run, finding] : results_.findings) {
+    if (plan_.TargetOf(run).experiment.scenario.plan.programs && corpus_.Has(finding.cause))
+      folders.insert(corpus_.CauseFolder(finding.cause) + "/");
+  }
+  for (const std::string& folder : folders) {
+    if (std::error_code ignored; StopRequested() || std::filesystem::exists(folder + kPackOfCause, ignored)) continue;
+    const absl::StatusOr<scenarios::LoadedSeed> seed = scenarios::LoadSeedFile(folder + "smallest.seed");
+    const absl::StatusOr<scenarios::Pack> pack = seed.ok() ? PackRun(*seed, folder + kPackOfCause) : seed.status();
+    if (pack.ok()) PrintPack(PackText(*pack), options_.output);
+    if (!pack.ok()) code = PrintErrors(pack.status());
+  }
+  return code;
+}
+
 int FuzzSession::Run() {
   CatchInterrupts();
   if (const absl::Status resumed = Resume(); !resumed.ok()) return PrintErrors(resumed);
@@ -370,9 +390,10 @@ int FuzzSession::Run() {
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
   const std::string unchecked = NeverChecked();
   if (!unchecked.empty()) PrintNote("inconclusive: no run checked " + unchecked + " (expect.holds)");
-  const int of_pool = unchecked.empty() ? kAsExpected : kInconclusive;
-  const int code = Conclude(Worse(CodeOf(results_), of_pool));
-  return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), of_pool) : code;
+  const int at_least =
+      Worse(unchecked.empty() ? kAsExpected : kInconclusive, options_.packs ? PackFindings() : kAsExpected);
+  const int code = Conclude(Worse(CodeOf(results_), at_least));
+  return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), at_least) : code;
 }
 
 // `pooled` allows a named invariant to make no checks in one run, but not in all of them. Empty: each made some.
@@ -553,6 +574,8 @@ void DescribeFuzz(Command& command) {
   auto& no_shrink = command.Variable<bool>();
   command.Add("--no-shrink", no_shrink, "save violations as found, without shrinking, ablation or pictures")
       .Excludes({"--shrink-events"});
+  command.Add("--pack", options.packs,
+              "also pack each finding of programs with all that they read, for another machine");
   command.Add("--junit FILE", options.junit, "write the verdicts as JUnit XML");
   command.AddOutput(options.output, "also print the coverage and its gaps, and the scenarios that `all` leaves out");
   command.Then([&] {
@@ -596,6 +619,7 @@ std::string CommandLine(const FuzzOptions& options) {
   line += " --corpus " + ShellQuoted(options.corpus);
   if (options.max_causes != 1)
     line += options.max_causes == 0 ? " --keep-going" : " --max-violations " + std::to_string(options.max_causes);
+  if (options.packs) line += " --pack";
   if (!options.violations_fail) line += " --violations-exit 0";
   // These options must be repeated too: other values would make it a different campaign.
   const FuzzOptions usual;

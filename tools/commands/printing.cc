@@ -38,6 +38,10 @@ int PrintPictureError(const absl::Status& status) {
   return absl::IsDataLoss(status) ? kNotDeterministic : code;
 }
 
+void PrintPack(const std::string& contents, const OutputOptions& output) {
+  std::fputs(contents.c_str(), output.json || output.quiet ? stderr : stdout);
+}
+
 void PrintNote(const std::string& text) { std::fprintf(stderr, "note: %s\n", scenarios::Printable(text).c_str()); }
 
 void PrintLeftOut(const Experiment& experiment) {

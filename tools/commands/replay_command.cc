@@ -17,6 +17,7 @@
 #include "absl/strings/str_join.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/kind.h"
 #include "scenarios/format/platform.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
@@ -28,7 +29,9 @@
 #include "tools/experiments/difference.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/fix_check.h"
+#include "tools/experiments/input_changes.h"
 #include "tools/experiments/nearby_seeds.h"
+#include "tools/experiments/packing.h"
 #include "tools/experiments/program_changes.h"
 #include "tools/experiments/repeat.h"
 #include "tools/experiments/verdict.h"
@@ -161,11 +164,15 @@ std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed&
   // Compare gives the reason only for another verdict.
   std::string text =
       IsUnsupported(report) && report.outcome == replayed.expected.verdict ? "; " + report.cut_short : "";
+  if (seed.scenario.origin.pack && replayed.outcome == Outcome::kReproduced &&
+      ProgramsAreUnchanged(seed.platform, replayed.platform))
+    return text;
   const std::string difference = scenarios::PlatformDifference(seed.platform, replayed.platform);
   if (!difference.empty()) return text + "; the platform differs: " + difference;
   if (replayed.outcome == Outcome::kReproduced) return text;
   if (!seed.platform.configuration().empty() && seed.platform.configuration() != replayed.platform.configuration())
     return text + "; the seed file's programs or workload were edited";
+  if (!seed.platform.inputs().empty()) return text;
   return text + "; programs, libraries and processor are as recorded, but other files that they read may differ";
 }
 
@@ -243,14 +250,26 @@ std::string ProgramsLine(const Replayed& replayed) {
   return paths.empty() ? "" : "    programs  " + absl::StrJoin(paths, ", ") + "\n";
 }
 
-// Expands each folder to its *.seed files, sorted by path. The extension is matched in any case.
+bool IsSeedFileOrPack(const std::string& path) {
+  return scenarios::HasEnding(path, ".seed") || scenarios::HasEnding(path, scenarios::kPackEnding);
+}
+
+// A pack repeats the seed file of its name. Git has other files with that ending.
+bool IsReplayedInFolder(const std::filesystem::path& path) {
+  std::error_code ignored;
+  if (!scenarios::HasEnding(path.string(), scenarios::kPackEnding)) return scenarios::HasEnding(path.string(), ".seed");
+  return scenarios::KindOfFile(path) == scenarios::FileKind::kSeedFile &&
+         !std::filesystem::exists(std::filesystem::path(path).replace_extension(".seed"), ignored);
+}
+
+// Expands each folder to its seed files and packs, sorted by path. The extension is matched in any case.
 absl::StatusOr<std::vector<std::string>> SeedFiles(const std::vector<std::string>& paths, bool allow_empty) {
   namespace fs = std::filesystem;
   std::vector<std::string> files;
   for (const std::string& path : paths) {
     std::error_code error;
     const fs::file_type type = fs::status(path, error).type();
-    if (allow_empty && type == fs::file_type::not_found && !scenarios::HasEnding(path, ".seed")) continue;
+    if (allow_empty && type == fs::file_type::not_found && !IsSeedFileOrPack(path)) continue;
     if (type != fs::file_type::directory) {
       files.push_back(path);
       continue;
@@ -258,8 +277,7 @@ absl::StatusOr<std::vector<std::string>> SeedFiles(const std::vector<std::string
     std::vector<std::string> found;
     for (fs::recursive_directory_iterator entry(path, error), end; !error && entry != end; entry.increment(error)) {
       std::error_code ignored;
-      if (scenarios::HasEnding(entry->path().string(), ".seed") && entry->is_regular_file(ignored))
-        found.push_back(entry->path().string());
+      if (IsReplayedInFolder(entry->path()) && entry->is_regular_file(ignored)) found.push_back(entry->path().string());
     }
     if (error) return absl::InvalidArgumentError(scenarios::Printable(path) + ": cannot list: " + error.message());
     std::sort(found.begin(), found.end());
@@ -278,7 +296,8 @@ class ReplaySession {
  private:
   void ReplayOne(const std::string& file);
   absl::Status TryOtherSeeds(const Experiment& experiment, const scenarios::LoadedSeed& seed, Replayed& replayed);
-  bool Explain(const Experiment& experiment, Replayed& replayed);
+  void WritePack(const scenarios::LoadedSeed& seed);
+  bool Explain(const Experiment& experiment, const scenarios::LoadedSeed& seed, Replayed& replayed);
   void Refuse(const std::string& file, const absl::Status& why);
   void Say(const sim::Plan& plan, const Replayed& replayed);
   void WriteJUnit();
@@ -331,13 +350,15 @@ void ReplaySession::Refuse(const std::string& file, const absl::Status& why) {
 
 void ReplaySession::ReplayOne(const std::string& file) {
   file_began_ = Clock::now();
-  absl::StatusOr<scenarios::LoadedSeed> seed = scenarios::LoadSeedFile(file);
+  absl::StatusOr<scenarios::LoadedSeed> seed =
+      options_.replacements.empty() ? scenarios::LoadSeedFile(file) : scenarios::LoadPack(file, options_.replacements);
   absl::StatusOr<Experiment> experiment = seed.ok() ? Prepare(*seed) : seed.status();
   if (!experiment.ok()) {
     ++unreadable_;
     return Refuse(file, experiment.status());
   }
-  Exports exports(options_.exports, {{"--recording", options_.recording}, {"--junit", options_.junit}},
+  Exports exports(options_.exports,
+                  {{"--recording", options_.recording}, {"--junit", options_.junit}, {"--pack", options_.pack}},
                   experiment->inputs);
   if (const absl::Status prepared = exports.Prepare(experiment->scenario.plan); !prepared.ok())
     return Refuse(file, prepared);
@@ -359,13 +380,20 @@ void ReplaySession::ReplayOne(const std::string& file) {
   const absl::Status tried = TryOtherSeeds(*experiment, *seed, replayed);
   if (StopRequested()) return;
   if (!tried.ok()) return Refuse(file, tried);
-  if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, replayed)) return;
+  if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, *seed, replayed)) return;
   if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
   replayed.explanation += RemarksOnPrograms(*seed, replayed);
   if (const auto& spans = replayed.report.spans; spans && spans->lost > 0)
     replayed.explanation += "; " + BriefLossText(SpanTotals::Of(*spans));
   WriteRecording(*experiment, seed->seed);
   Say(experiment->scenario.plan, replayed);
+  if (!options_.pack.empty()) WritePack(*seed);
+}
+
+void ReplaySession::WritePack(const scenarios::LoadedSeed& seed) {
+  const absl::StatusOr<scenarios::Pack> pack = PackRun(seed, options_.pack);
+  if (!pack.ok()) return Worsen(PrintErrors(pack.status()));
+  PrintPack(PackText(*pack), options_.output);
 }
 
 // Looks for the recorded violation under the seeds that follow the file's own.
@@ -395,7 +423,7 @@ absl::Status ReplaySession::TryOtherSeeds(const Experiment& experiment, const sc
 }
 
 // Runs the seed again with a trail, to find where it diverges from the recorded run. False: the two new runs differ.
-bool ReplaySession::Explain(const Experiment& experiment, Replayed& replayed) {
+bool ReplaySession::Explain(const Experiment& experiment, const scenarios::LoadedSeed& seed, Replayed& replayed) {
   if (core::ToHex(replayed.report.digest) == replayed.expected.digest) {
     replayed.explanation += "; digest equal";
     return true;
@@ -403,6 +431,8 @@ bool ReplaySession::Explain(const Experiment& experiment, Replayed& replayed) {
   const absl::StatusOr<sim::Report> again = tools::Run(experiment, {.seed = replayed.report.seed, .trail = true});
   if (again.ok() && again->digest == replayed.report.digest) {
     replayed.explanation += "; " + FirstDifference(replayed.expected, scenarios::ExpectedOf(*again));
+    if (const std::string input = InputBehindDifference(seed, *again); !input.empty())
+      replayed.explanation += "; " + input;
     return true;
   }
   const std::string why = again.ok()
@@ -492,8 +522,16 @@ int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_
 
 int ReplayCommand(const ReplayOptions& options) {
   const absl::StatusOr<std::vector<std::string>> files = SeedFiles(options.paths, options.allow_empty);
+  std::vector<std::string> inputs = files.value_or(options.paths);
+  for (const std::string& file : inputs) {
+    if (!options.replacements.empty() && !scenarios::HasEnding(file, scenarios::kPackEnding))
+      return PrintErrors(absl::InvalidArgumentError("--replace: want a pack, got " + scenarios::Printable(file)));
+  }
+  if (!options.pack.empty() && !scenarios::HasEnding(options.pack, scenarios::kPackEnding))
+    return PrintErrors(absl::InvalidArgumentError("--pack: want a name that ends in .pack"));
+  for (const std::string& typed : options.replacements) inputs.push_back(typed.substr(typed.find('=') + 1));
   const absl::Status outputs =
-      CheckOutputs({{"--recording", options.recording}, {"--junit", options.junit}}, files.value_or(options.paths));
+      CheckOutputs({{"--recording", options.recording}, {"--junit", options.junit}, {"--pack", options.pack}}, inputs);
   if (!outputs.ok()) return PrintErrors(outputs);
   if (!files.ok()) {
     int code = PrintErrors(files.status());
@@ -503,7 +541,9 @@ int ReplayCommand(const ReplayOptions& options) {
     if (!written.ok()) code = Worse(code, PrintErrors(written));
     return options.bisect ? kCannotTell : code;
   }
-  if (const std::string option = options.break_at ? "--break-at" : FirstExport(options.exports);
+  if (const std::string option = options.break_at        ? "--break-at"
+                                 : !options.pack.empty() ? "--pack"
+                                                         : FirstExport(options.exports);
       !option.empty() && files->size() > 1)
     return PrintErrors(
         absl::InvalidArgumentError(option + ": want one seed file, got " + std::to_string(files->size())));
@@ -514,7 +554,7 @@ namespace {
 
 void DescribeReplay(Command& command) {
   ReplayOptions& options = command.Runs(&ReplayCommand);
-  command.Add("SEEDFILE", options.paths, "seed files, or folders of *.seed").Required();
+  command.Add("SEEDFILE", options.paths, "seed files, packs, or folders of them").Required();
   const auto read_expect = [&options](const std::string& typed) {
     if (typed == "holds") options.expect = ReplayExpect::kHolds;
     if (typed == "violated") options.expect = ReplayExpect::kViolated;
@@ -540,7 +580,9 @@ void DescribeReplay(Command& command) {
       "stop gdb or lldb just before the handler of this event; 0 is the start. Programs get core files instead",
       read_event);
   command.AddAllowPrograms();
+  command.Add("--replace [PATH=]FILE", options.replacements, "run a pack with this file in the place of its own");
   command.Group("Files to write");
+  command.Add("--pack FILE", options.pack, "write the seed file with all that its programs read, for another machine");
   command.Add("--recording FILE", options.recording, "write every event of the first file's run");
   AddExports(command, options.exports);
   command.Add("--junit FILE", options.junit, "write the outcomes as JUnit XML");
@@ -548,6 +590,7 @@ void DescribeReplay(Command& command) {
   command.SetFooter(
       "Examples:\n"
       "  faultline replay first.seed\n"
+      "  faultline replay first.pack --allow-programs --replace build/server --expect holds\n"
       "  faultline replay tests/seeds --expect holds --allow-empty");
 }
 REGISTER_COMMAND(20, "replay", "Repeat recorded runs and compare the results", DescribeReplay);

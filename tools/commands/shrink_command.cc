@@ -2,10 +2,12 @@
 #include <cstdio>
 #include <filesystem>
 
+#include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/seed_summary.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/experiments/packing.h"
 #include "tools/experiments/recurrence.h"
 #include "tools/shrinking/finding.h"
 #include "tools/support/build_info.h"
@@ -25,7 +27,16 @@ using scenarios::SeedFile;
 // "a.seed" becomes "a.shrunk.seed", in the same folder.
 std::string DefaultOutput(const std::string& file) {
   std::filesystem::path path(file);
-  return path.replace_extension(".shrunk.seed").string();
+  return path.replace_extension(scenarios::HasEnding(file, scenarios::kPackEnding) ? ".shrunk.pack" : ".shrunk.seed")
+      .string();
+}
+
+absl::Status SaveShrunk(const std::string& path, const SeedFile& file, const OutputOptions& output) {
+  if (!scenarios::HasEnding(path, scenarios::kPackEnding)) return scenarios::SaveSeedFile(path, file);
+  const absl::StatusOr<scenarios::LoadedSeed> seed = scenarios::ParseSeedFile(scenarios::PrintSeedFile(file), path);
+  const absl::StatusOr<scenarios::Pack> pack = seed.ok() ? PackRun(*seed, path) : seed.status();
+  if (pack.ok()) PrintPack(PackText(*pack), output);
+  return pack.status();
 }
 
 void ShowProgress(Progress& progress, const ShrinkOutcome& outcome) {
@@ -77,7 +88,7 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
       outcome->first.file = outcome->last.file = *file;
     }
   }
-  const absl::Status saved = recorded.ok() ? scenarios::SaveSeedFile(output, *recorded) : recorded.status();
+  const absl::Status saved = recorded.ok() ? SaveShrunk(output, *recorded, options.output) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
   *outcome->last.file.mutable_rate() = recorded->rate();
   Counterfactuals ablation;
@@ -92,9 +103,9 @@ namespace {
 
 void DescribeShrink(Command& command) {
   ShrinkCommandOptions& options = command.Runs(&ShrinkCommand);
-  command.Add("SEEDFILE", options.file, "a seed file whose run violates an invariant").Required();
+  command.Add("SEEDFILE", options.file, "a seed file or pack whose run violates an invariant").Required();
   command.Add("-o,--output FILE", options.output_file,
-              "the seed file to write (default: NAME.shrunk.seed for NAME.seed)");
+              "the seed file or pack to write (default: NAME.shrunk.seed for NAME.seed)");
   command.AddJobs(options.jobs);
   command.AddCount(
       "--max-events", options.max_events,

@@ -94,7 +94,7 @@ bool IsNotDeterministic(const absl::Status& status) { return status.GetPayload(k
 
 std::string WhyProgramsDiffer(const sim::Report& first, const sim::Report& second) {
   return (first.programs && second.programs ? LogDifference(*first.programs, *second.programs) : "") +
-         "\n  likely causes: a program executes rdrand or rdseed, asks cpuid for its core, or reads a real file that "
+         "\n  likely causes: a program executes rdrand or rdseed, generates code with cpuid, or reads a real file that "
          "changes";
 }
 

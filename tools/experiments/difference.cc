@@ -124,6 +124,15 @@ std::optional<std::uint64_t> FirstMark(const sim::Trail& then, const sim::Trail&
 
 }  // namespace
 
+std::uint64_t EventOfDifference(const scenarios::Expected& then, const scenarios::Expected& now) {
+  if (const std::optional<std::uint64_t> mark = FirstMark(then.trail, now.trail)) return *mark;
+  for (const scenarios::Rung& rung : then.ladder) {
+    const auto same = std::ranges::find(now.ladder, rung.event, &scenarios::Rung::event);
+    if (same != now.ladder.end() && same->digest != rung.digest) return rung.event;
+  }
+  return now.events;
+}
+
 std::string FirstDifference(const scenarios::Expected& then, const scenarios::Expected& now) {
   if (then.trail.marks.empty() || now.trail.marks.empty()) return BetweenRungs(then, now);
   const std::optional<std::uint64_t> mark = FirstMark(then.trail, now.trail);

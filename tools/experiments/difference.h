@@ -11,4 +11,7 @@ namespace tools {
 // "first difference between event 128 (1.000 s) and event 192 (1.500 s)".
 std::string FirstDifference(const scenarios::Expected& then, const scenarios::Expected& now);
 
+// The runs differ after this event, and perhaps earlier if their trails end before it.
+std::uint64_t EventOfDifference(const scenarios::Expected& then, const scenarios::Expected& now);
+
 }  // namespace tools

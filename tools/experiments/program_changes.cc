@@ -6,7 +6,9 @@
 #include <string_view>
 
 #include "absl/strings/match.h"
+#include "scenarios/roots/pack.h"
 #include "sim/programs/machine.h"
+#include "tools/experiments/input_changes.h"
 
 namespace tools {
 namespace program_changes {
@@ -64,12 +66,14 @@ std::vector<LoadedFile> OnlyIn(const scenarios::Platform& platform, const scenar
 std::vector<std::string> ProgramPaths(const scenarios::Platform& platform) {
   std::vector<std::string> paths;
   for (const auto& file : program_changes::OnlyIn(platform, {}))
-    paths.push_back(program_changes::RealPathOf(file.path(), platform));
+    paths.push_back(scenarios::PathInRoot(file.root(), program_changes::RealPathOf(file.path(), platform)));
   std::ranges::sort(paths);
   return paths;
 }
 
 bool ProgramsAreUnchanged(const scenarios::Platform& recorded, const scenarios::Platform& now) {
+  // Only the user changes a file of a pack, so each one counts.
+  if (!now.pack().empty()) return recorded.configuration() == now.configuration() && !ReadsOtherContents(recorded, now);
   if (recorded.files().empty()) return false;
   // Up to 0.2.0, seed files recorded only code. If all of that is equal, a change of the configuration is the likely
   // reason for another run.
@@ -85,7 +89,8 @@ bool ProgramsAreUnchanged(const scenarios::Platform& recorded, const scenarios::
            std::ranges::none_of(added, program_changes::IsBesideScenario, &program_changes::LoadedFile::path);
   }
   return added.empty() && std::ranges::all_of(gone, [&](const auto& file) {
-           return scenarios::HashOfFile(program_changes::RealPathOf(file.path(), now)) == file.hash();
+           return !file.root().empty() ||
+                  scenarios::HashOfFile(program_changes::RealPathOf(file.path(), now)) == file.hash();
          });
 }
 

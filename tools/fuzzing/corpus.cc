@@ -17,6 +17,7 @@
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/text.h"
+#include "scenarios/roots/pack.h"
 #include "tools/fuzzing/symptom.h"
 
 namespace tools {
@@ -251,9 +252,11 @@ absl::Status Corpus::Adopt(const Corpus& other, const ShrunkViolation& finding) 
   const Lock lock(Path(".lock"));
   const std::string from = other.CauseFolder(finding.cause) + "/", to = CauseFolder(finding.cause) + "/";
   if (const absl::Status made = MakeFolder(to); !made.ok()) return made;
-  for (const char* name : {"first.seed", "explain.txt", kPageName, "smallest.seed"}) {
+  for (const char* name : {"first.seed", "explain.txt", kPageName, kPackOfCause, "smallest.seed"}) {
+    if (name == kPackOfCause && !Exists(from + name)) continue;
     if (name == kPageName && !Exists(from + name)) continue;  // older corpora have none
-    const absl::StatusOr<std::string> bytes = scenarios::ReadFile(from + name, scenarios::kMostSeedFileBytes);
+    const absl::StatusOr<std::string> bytes = scenarios::ReadFile(
+        from + name, name == kPackOfCause ? scenarios::kMostPackBytes : scenarios::kMostSeedFileBytes);
     if (!bytes.ok()) return bytes.status();
     if (const absl::Status written = scenarios::WriteFile(to + name, *bytes); !written.ok()) return written;
   }

@@ -22,6 +22,8 @@
 
 namespace tools {
 
+inline constexpr const char* kPackOfCause = "smallest.pack";  // only with `fuzz --pack`
+
 class Corpus {
  public:
   // Creates the folder if necessary. Fails if the path is not a folder or cannot be written.
