@@ -56,6 +56,9 @@ foreach(pattern core/* protocols/json protocols/otlp* protocols/trace_files prot
   endif()
   list(APPEND READERS ${sources})
 endforeach()
+if(FAULTLINE_TRACES)
+  list(APPEND READERS ${PROJECT_SOURCE_DIR}/tests/programs/faults/images_test.cc)
+endif()
 target_sources(readers_test PRIVATE ${READERS})
 faultline_group_tests(readers_test ${READERS})
 target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools GTest::gmock GTest::gtest_main rapidcheck
