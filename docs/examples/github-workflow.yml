@@ -10,6 +10,8 @@ on:
 env:
   FAULTLINE: main  # prefer a tag or a commit: its packages are built once and cached
   PROGRAM: faultline  # for a protocol of your own, the program that CMake builds, such as build/ledger
+  # For servers of your own, add --allow-programs to each command. With --pack, the findings of `fuzz` replay on any
+  # machine, but the artifact then has all files that the servers read.
 
 jobs:
   hunt:
