@@ -5,6 +5,7 @@
 #include <map>
 #include <memory>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "sim/programs/inputs.h"
@@ -21,6 +22,7 @@ struct Pack {
   std::string path{};
   std::string seed_file{};  // its text
   std::map<std::string, std::shared_ptr<const sim::programs::Root>> roots{};
+  std::vector<std::string> replaced{};  // paths
 };
 
 // "/usr/bin/etcd", or in a root with a name "etcd.tar:/usr/bin/etcd".

@@ -26,17 +26,19 @@ Places PlacesEndingIn(const std::string& end, const Pack& pack) {
   return places;
 }
 
-// For "/lib/new.so" and "image.tar:/lib/new.so". The part of the path that exists may have links.
-Places PlaceOfWholePath(const std::string& whole, const Pack& pack) {
+// "/lib/new.so" means each root, and "image.tar:/lib/new.so" one. The part of the path that exists may have links.
+Places PlacesOfWholePath(const std::string& whole, const Pack& pack) {
+  Places places;
   for (const auto& [name, root] : pack.roots) {
-    if (!whole.starts_with(PathInRoot(name, "/"))) continue;
-    const std::string path = std::filesystem::path(whole.substr(PathInRoot(name, "").size())).lexically_normal();
+    const std::string own = whole.starts_with(name + ":/") ? whole.substr(name.size() + 1) : whole;
+    const std::string path = std::filesystem::path(own).lexically_normal();
+    if (!path.starts_with('/') || path.ends_with('/')) continue;
     std::string known = path;
     while (root->Resolve(known).empty()) known = sim::programs::FolderAbove(known);
-    if (path.ends_with('/') || (root->Follow(known).kind == RootFile::Kind::kFolder) == (known == path)) return {};
-    return {{name, root->Resolve(known) + path.substr(known.size())}};
+    if ((root->Follow(known).kind == RootFile::Kind::kFolder) == (known == path)) continue;
+    places.emplace(name, root->Resolve(known) + path.substr(known.size()));
   }
-  return {};
+  return places;
 }
 
 void Put(const std::string& path, const RootFile& file, Root& root) {
@@ -68,22 +70,24 @@ absl::Status ReplaceInPack(const std::string& typed, Pack& pack, Scenario& scena
 
   const absl::StatusOr<bool> is_copy = source.empty() ? false : ReplaceCopies(scenario, wanted, source);
   if (!is_copy.ok()) return refuse(std::string(is_copy.status().message()));
-  if (*is_copy) return absl::OkStatus();
-
   replacement::Places places = replacement::PlacesEndingIn(wanted, pack);
-  if (places.empty()) places = replacement::PlaceOfWholePath(wanted, pack);
-  if (places.empty())
-    return refuse("the pack has no file " + wanted + "; write its path there, as in /usr/bin/server=FILE");
-  if (places.size() > 1) {
+  if (places.size() + (*is_copy ? 1 : 0) > 1) {
     std::vector<std::string> names;
     for (const auto& [root, path] : places) names.push_back(PathInRoot(root, path));
+    if (*is_copy) names.emplace_back("the copy's path below /node");
     return refuse("want PATH=FILE with one of " + absl::StrJoin(names, ", "));
   }
-  const auto& [name, path] = *places.begin();
-  sim::programs::Root root = *pack.roots[name];
-  file.is_executable = file.is_executable || root.Find(path).is_executable;  // a download loses that mode
-  replacement::Put(path, file, root);
-  pack.roots[name] = std::make_shared<const sim::programs::Root>(std::move(root));
+  if (*is_copy) return absl::OkStatus();
+  if (places.empty()) places = replacement::PlacesOfWholePath(wanted, pack);
+  if (places.empty())
+    return refuse("the pack has no file " + wanted + "; write its path there, as in /usr/bin/server=FILE");
+  for (const auto& [name, path] : places) {
+    sim::programs::Root root = *pack.roots[name];
+    file.is_executable = file.is_executable || root.Find(path).is_executable;  // a download loses that mode
+    replacement::Put(path, file, root);
+    pack.roots[name] = std::make_shared<const sim::programs::Root>(std::move(root));
+  }
+  pack.replaced.push_back(places.rbegin()->second);
   return absl::OkStatus();
 }
 

@@ -26,6 +26,19 @@ absl::StatusOr<sim::Report> RunTo(const Experiment& experiment, std::uint64_t se
       {.seed = seed, .record = true, .record_from_event = breakpoint.event, .extras = {.breakpoint = &breakpoint}});
 }
 
+// gdb would take this machine's libraries. Returns the options with which it looks them up by name in the folder.
+std::string LinkLibraries(const sim::programs::CoreFile& core, const std::filesystem::path& folder) {
+  if (core.libraries.empty()) return "";
+  std::error_code ignored;
+  std::filesystem::create_directory(folder, ignored);
+  for (const auto& [name, real] : core.libraries) {
+    if (std::filesystem::is_symlink(folder / name, ignored)) std::filesystem::remove(folder / name, ignored);
+    std::filesystem::create_symlink(real, folder / name, ignored);
+  }
+  return "-iex " + ShellQuoted("set sysroot " + folder.string()) + " -iex " +
+         ShellQuoted("set solib-search-path " + folder.string()) + " ";
+}
+
 // A process has only one tracer, so a debugger gets its core file instead.
 absl::Status WriteCores(const Experiment& experiment, std::uint64_t seed, std::uint64_t event,
                         const std::string& file) {
@@ -42,7 +55,8 @@ absl::Status WriteCores(const Experiment& experiment, std::uint64_t seed, std::u
       if (!core.write(path))
         written.Update(absl::InvalidArgumentError("--break-at: cannot write " + path + ": " +
                                                   std::generic_category().message(errno)));
-      commands.push_back("  gdb " + ShellQuoted(core.executable) + " " + ShellQuoted(path));
+      commands.push_back("  gdb " + LinkLibraries(core, path + ".libraries") + ShellQuoted(core.executable) + " " +
+                         ShellQuoted(path));
     }
   };
   const absl::StatusOr<sim::Report> report = Run(experiment, {.seed = seed, .extras = {.capture = &capture}});

@@ -171,9 +171,21 @@ std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed&
   if (!difference.empty()) return text + "; the platform differs: " + difference;
   if (replayed.outcome == Outcome::kReproduced) return text;
   if (!seed.platform.configuration().empty() && seed.platform.configuration() != replayed.platform.configuration())
-    return text + "; the seed file's programs or workload were edited";
+    return text + (seed.scenario.origin.pack || scenarios::HasRoots(seed.scenario.proto)
+                       ? "; the commands, variables or copied files of the programs have changed"
+                       : "; the seed file's programs or workload were edited");
   if (!seed.platform.inputs().empty()) return text;
   return text + "; programs, libraries and processor are as recorded, but other files that they read may differ";
+}
+
+std::string UnusedReplacements(const scenarios::LoadedSeed& seed, const sim::Report& report) {
+  std::string text;
+  if (!seed.scenario.origin.pack) return text;
+  for (const std::string& path : seed.scenario.origin.pack->replaced) {
+    if (std::ranges::none_of(report.programs->inputs, [&](const auto& input) { return input.first.second == path; }))
+      text += "; --replace: this run never looked for " + path;
+  }
+  return text;
 }
 
 // The exit code of this one replay.
@@ -357,6 +369,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
     ++unreadable_;
     return Refuse(file, experiment.status());
   }
+  for (std::string& path : ProgramPaths(seed->platform)) experiment->inputs.push_back(std::move(path));
   Exports exports(options_.exports,
                   {{"--recording", options_.recording}, {"--junit", options_.junit}, {"--pack", options_.pack}},
                   experiment->inputs);
@@ -382,7 +395,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (!tried.ok()) return Refuse(file, tried);
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, *seed, replayed)) return;
   if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
-  replayed.explanation += RemarksOnPrograms(*seed, replayed);
+  replayed.explanation += RemarksOnPrograms(*seed, replayed) + UnusedReplacements(*seed, replayed.report);
   if (const auto& spans = replayed.report.spans; spans && spans->lost > 0)
     replayed.explanation += "; " + BriefLossText(SpanTotals::Of(*spans));
   WriteRecording(*experiment, seed->seed);
@@ -431,7 +444,7 @@ bool ReplaySession::Explain(const Experiment& experiment, const scenarios::Loade
   const absl::StatusOr<sim::Report> again = tools::Run(experiment, {.seed = replayed.report.seed, .trail = true});
   if (again.ok() && again->digest == replayed.report.digest) {
     replayed.explanation += "; " + FirstDifference(replayed.expected, scenarios::ExpectedOf(*again));
-    if (const std::string input = InputBehindDifference(seed, *again); !input.empty())
+    if (const std::string input = InputBehindDifference(seed, replayed.platform, *again); !input.empty())
       replayed.explanation += "; " + input;
     return true;
   }

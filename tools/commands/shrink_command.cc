@@ -8,6 +8,7 @@
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/experiments/packing.h"
+#include "tools/experiments/program_changes.h"
 #include "tools/experiments/recurrence.h"
 #include "tools/shrinking/finding.h"
 #include "tools/support/build_info.h"
@@ -62,6 +63,10 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
     return PrintErrors(writable);
   const absl::StatusOr<SeedFile> file = scenarios::ReadSeedFile(options.file);
   if (!file.ok()) return PrintErrors(file.status());
+  std::vector<std::string> inputs = ProgramPaths(file->platform());
+  inputs.push_back(file->platform().pack());
+  if (const absl::Status spared = CheckOutputs({{"-o", output}}, inputs); !spared.ok()) return PrintErrors(spared);
+
   CatchInterrupts();
   Progress progress(options.output.progress);
   ShrinkOptions how{options.jobs, options.max_events, &StopRequested()};

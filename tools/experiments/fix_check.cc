@@ -90,12 +90,19 @@ bool SkipsOperation(const sim::Report& report) {
   });
 }
 
+// A path for errors often needs files that a pack lacks, and a test that does not end may be stuck.
+bool MayHideViolation(const sim::Plan& plan, const sim::Report& report) {
+  return sim::programs::ReportOf(report).unsupported.ends_with(sim::programs::kLackedByPack) ||
+         (sim::programs::IsLoneTest(plan) && report.outcome == sim::Outcome::kInconclusive);
+}
+
 struct Trial {
   std::uint64_t cost = 0;
   bool recurs = false;
   std::optional<FixCheck::Sighting> violation{};
   std::string doubt{};
   bool misses_trigger = false;
+  bool may_hide_violation = false;
 };
 
 class Checker {
@@ -118,7 +125,7 @@ class Checker {
       if (!is_extended && trial.violation && !trial.recurs &&
           invariants::HasTraits(trial.violation->monitor, invariants::kOfHealedCore))
         continue;
-      if (!report.ok() || report->violation || !report->cut_short.empty()) break;
+      if (!report.ok() || report->violation || !report->cut_short.empty() || trial.may_hide_violation) break;
       if (MissesPromise(form.scenario.plan, *report, monitor_)) {
         trial.doubt = "no change was acknowledged before " + report->promises->fault;
         break;
@@ -167,6 +174,7 @@ class Checker {
       return {.cost = kEventsToBegin, .doubt = error.substr(0, error.find('\n'))};
     }
     Trial trial{.cost = CostOf(*report), .recurs = Recurs(*report, monitor_), .doubt = WhyUntested(*report, monitor_)};
+    trial.may_hide_violation = MayHideViolation(forms_.front().scenario.plan, *report);
     if (report->violation && (trial.recurs || report->known_gap.empty()))
       trial.violation = {report->seed, report->violation->monitor};
     return trial;
@@ -204,6 +212,11 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         if (trial.recurs || !check.violation) check.violation = std::move(trial.violation);
         if (trial.recurs) {
           check.result = Result::kRecurs;
+          return false;
+        }
+        if (trial.may_hide_violation) {
+          check.result = Result::kUnfinished;
+          check.doubt = std::move(trial.doubt);
           return false;
         }
         check.held += trial.doubt.empty() ? 1 : 0;

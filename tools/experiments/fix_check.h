@@ -16,7 +16,7 @@
 namespace tools {
 
 struct FixCheck {
-  enum class Result : std::uint8_t { kFixed, kRecurs, kOutOfBudget, kUntested, kOtherViolations };
+  enum class Result : std::uint8_t { kFixed, kRecurs, kOutOfBudget, kUntested, kOtherViolations, kUnfinished };
   struct Sighting {
     std::uint64_t seed = 0;
     std::string monitor;

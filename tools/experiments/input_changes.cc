@@ -78,12 +78,15 @@ std::string CallText(const sim::programs::InputUse& use, const sim::Plan& plan) 
 }  // namespace
 }  // namespace input_changes
 
-std::string InputBehindDifference(const scenarios::LoadedSeed& seed, const sim::Report& report) {
+std::string InputBehindDifference(const scenarios::LoadedSeed& seed, const faultline::scenarios::Platform& now,
+                                  const sim::Report& report) {
   using input_changes::Suspect;
   constexpr std::size_t kMostOthers = 3;
   if (seed.platform.inputs().empty() || !report.programs) return "";
   std::vector<Suspect> suspects = input_changes::SuspectsOf(seed, report);
-  if (suspects.empty()) return "up to there, the programs found all real files as recorded";
+  const bool has_other_cause =
+      seed.platform.configuration() != now.configuration() || !report.programs->unsupported.empty();
+  if (suspects.empty()) return has_other_cause ? "" : "up to there, the programs found all real files as recorded";
   std::ranges::stable_sort(suspects, {}, &Suspect::weight);
   const Suspect cause = suspects.back();
   std::vector<std::string> others;

@@ -12,8 +12,9 @@
 namespace tools {
 
 // "the first differing call is n0's call 213, openat: /usr/share/zoneinfo is missing". The report has a trail and
-// another digest. Empty: the seed file is older than the recording of inputs.
-std::string InputBehindDifference(const scenarios::LoadedSeed& seed, const sim::Report& report);
+// another digest. Empty: the seed file is older than the recording of inputs, or the cause is known otherwise.
+std::string InputBehindDifference(const scenarios::LoadedSeed& seed, const faultline::scenarios::Platform& now,
+                                  const sim::Report& report);
 
 // Whether a file has other contents than in the recording, or was not read then.
 bool ReadsOtherContents(const faultline::scenarios::Platform& recorded, const faultline::scenarios::Platform& now);

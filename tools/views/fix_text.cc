@@ -52,6 +52,9 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
     case FixCheck::Result::kOtherViolations:
       text = "the recorded violation is gone";
       break;
+    case FixCheck::Result::kUnfinished:
+      text = absl::StrCat("the run with seed ", seed.seed + check.seeds, " may hide the violation: ", check.doubt);
+      break;
     case FixCheck::Result::kFixed:
       text = absl::StrCat(Grouped(check.held), " runs with other seeds hold, which rules out rates of ",
                           fix_text::Percent(ShareRuledOutBy(check.held)), " or more with 99 % confidence (",

@@ -36,9 +36,12 @@ class ProgramCommands : public testing::Test, public harness::Workspace {
     const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(30);
     while (std::chrono::steady_clock::now() < deadline) {
       int servers = 0;
-      std::error_code gone;
-      for (const auto& process : fs::directory_iterator("/proc"))
-        servers += fs::equivalent(process.path() / "exe", Path("server"), gone) ? 1 : 0;
+      for (const auto& process : fs::directory_iterator("/proc")) {
+        std::ifstream maps(process.path() / "maps");
+        std::string lowest;
+        std::getline(maps, lowest);
+        servers += lowest.ends_with(fs::canonical(Path("server")).string()) ? 1 : 0;
+      }
       if (servers == wanted) return true;
       std::this_thread::sleep_for(std::chrono::milliseconds(5));
     }

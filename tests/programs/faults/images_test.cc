@@ -83,7 +83,7 @@ TEST_F(Images, AHardLinkKeepsItsContentsWhenTheOtherNameChanges) {
 }
 
 TEST_F(Images, AbsoluteNamesAndLinksStayInTheRoot) {
-  const std::string real = path();
+  const std::string real = fs::canonical(path());
   EXPECT_EQ(
       FilesOf({Tar({{real + "/x", "1"},
                     {"out", real, Member::kLink},

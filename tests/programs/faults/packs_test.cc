@@ -80,6 +80,43 @@ TEST_F(Packs, OnlyAReplacementThatWorksIsAFix) {
   EXPECT_THAT(replay(3, "", " --replace x.seed"), HasSubstr("the pack has no file x.seed"));
 }
 
+TEST_F(Packs, ASeedThatNeedsMoreThanThePackHasPreventsAFix) {
+  Record();
+  Pack();
+  Write("server.sh",
+        "read id </proc/sys/kernel/random/uuid; case $id in 7*) [ -e /etc/crash ]; esac; " + Server("true"));
+  EXPECT_THAT(Exits(2, "replay x.pack --allow-programs --expect holds --replace server.sh"),
+              HasSubstr("may hide the violation"));
+}
+
+TEST_F(Packs, AMissedReplacementIsToldAndNoOutputReplacesAnInput) {
+  Record();
+  EXPECT_THAT(Exits(3, "replay x.seed --allow-programs --recording a/data"), HasSubstr("that is the input"));
+  Pack();
+  EXPECT_THAT(Exits(0, "replay x.pack --allow-programs --replace /scenario/dtaa=x.seed"),
+              HasSubstr("never looked for /scenario/dtaa"));
+  Exits(0, "shrink x.pack --allow-programs --max-events 1 -o y.seed");
+  EXPECT_THAT(Exits(3, "replay y.seed --allow-programs --recording x.pack"), HasSubstr("that is the input"));
+  EXPECT_THAT(Exits(3, "shrink y.seed --allow-programs -o x.pack"), HasSubstr("that is the input"));
+}
+
+TEST_F(Packs, ADebuggerGetsThePackedLibraries) {
+  Record();
+  Pack();
+  const std::string seed = Read("x.seed");
+  const std::string last = std::to_string(std::stoi(seed.substr(seed.find("event: \"") + 8)));
+  EXPECT_THAT(Exits(0, "replay x.pack --allow-programs --break-at " + last), HasSubstr("set solib-search-path"));
+  EXPECT_THAT(fs::canonical(Path("x.cores/n0.100.core.libraries/libc.so.6")).string(), HasSubstr("/cache/faultline/"));
+}
+
+TEST_F(Packs, AVolumeHidesNoAssertionAndAScriptInARootCanBeFixed) {
+  MakeRoot("a/tree");
+  Write("a/tree/app/start", Server("false"));
+  Record(R"(root: "tree" command: "sh /app/start" volumes: "/run")");
+  Write("a/tree/app/start", Server("true"));
+  EXPECT_THAT(Exits(0, "replay x.seed --allow-programs --expect holds --max-events 2000000"), HasSubstr("FIXED"));
+}
+
 TEST_F(Packs, ACopiedFileCanBeReplacedToo) {
   Record(R"(command: "sh server.sh" files { from: "server.sh" })");
   Pack();
@@ -106,7 +143,7 @@ TEST_F(Packs, ACampaignPacksItsFindingsAndAMergeKeepsThem) {
   Faultline("merge all found --allow-programs");
   fs::remove_all(Path("a"));
   Exits(0, "replay all/latest/smallest.pack --allow-programs");
-  EXPECT_THAT(Exits(0, "campaign github quiet --for 1m --pack"), HasSubstr(" --pack"));
+  EXPECT_THAT(Exits(0, "campaign github quiet --for 1m --setup true --pack"), HasSubstr(" --pack"));
 }
 
 TEST_F(Packs, ADivergenceNamesItsCallAndItsInput) {
