@@ -21,6 +21,9 @@ dependencies:
   - libarchive
   - nettle
   - libcapstone
+  - elfutils
+  - liblzma-devel
+  - bzip2
   - zlib
   - zstd
   - libseccomp

@@ -7,9 +7,11 @@
 #include <string>
 #include <string_view>
 
+#include "absl/functional/function_ref.h"
 #include "protocols/core/types.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/packet.h"
+#include "sim/programs/stall.h"
 
 namespace sim::programs {
 
@@ -24,8 +26,8 @@ struct CannotRun : std::runtime_error {
 
 // Each topic has its own sequence of draws on each machine.
 // So a run on a milder file system stays the same up to the first loss that only a harsher one allows.
-enum class Topic : std::uint8_t { kSchedule, kEntropy, kNetwork, kDisk, kHarshDisk, kListing, kSplit };
-inline constexpr std::size_t kTopics = 7;
+enum class Topic : std::uint8_t { kSchedule, kEntropy, kNetwork, kDisk, kHarshDisk, kListing, kSplit, kLocks };
+inline constexpr std::size_t kTopics = 8;
 
 struct SyncFate {
   enum class Kind : std::uint8_t { kDone, kFails, kLies };
@@ -93,6 +95,8 @@ class Hardware {
   virtual void TaskEnded(Exit /*exit*/) {}
   // A process, which may be the command's own, has died of a signal that stands for a bug, such as SIGSEGV.
   virtual void ProcessCrashed(std::string_view /*executable*/, int /*signal*/) {}
+  // `place` reads the thread's stack, which takes long. Its result depends on the build of faultline.
+  virtual void Stalled(const Stall& /*stall*/, int /*thread*/, absl::FunctionRef<std::string()> /*place*/) {}
 
  protected:
   ~Hardware() = default;

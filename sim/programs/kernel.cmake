@@ -51,5 +51,8 @@ target_sources(faultline_tracer PRIVATE ${sources})
 target_compile_options(faultline_tracer PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(faultline_tracer PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY})
 
-faultline_optional_libraries(faultline_tracer CAPSTONE "one processor for all programs" HEADERS capstone/capstone.h
+faultline_optional_libraries(faultline_tracer CAPSTONE "one processor for all programs, their spins, and stalls at locks" HEADERS capstone/capstone.h
   LIBRARIES capstone PACKAGES libcapstone-dev)
+faultline_optional_libraries(faultline_tracer LIBDW "the functions and lines of stalls and deadlocks"
+  HEADERS elfutils/libdwfl.h libelf.h lzma.h bzlib.h zstd.h zlib.h LIBRARIES dw elf lzma bz2 zstd z
+  PACKAGES libdw-dev libelf-dev liblzma-dev libbz2-dev libzstd-dev zlib1g-dev)

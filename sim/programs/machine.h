@@ -35,6 +35,8 @@ struct ThreadsPlan {
   Ratio preempt{Ratio::kBillion / 16};  // at each call: any ready thread runs next
   Ratio stall{};
   core::Between stall_time{std::chrono::milliseconds(1), std::chrono::milliseconds(20)};
+  Ratio stall_at_locks{};
+  std::shared_ptr<const StallList> listed{};  // they take the place of the drawn stalls
 };
 
 struct MachinePlan {
@@ -50,6 +52,8 @@ struct MachinePlan {
   std::shared_ptr<const Root> root{};    // null: this machine's files
   std::shared_ptr<const Root> packed{};  // of a pack: the root that has the scenario's folder
   std::string working_folder{};          // of the command; empty: kNodeFolder
+  // The command has no input, ends with its first process, and may change its own copy of the scenario's folder.
+  bool is_test = false;
 };
 
 // The readings of a machine's clocks.
@@ -91,6 +95,13 @@ struct CoreFile {
   int process = 0;
   std::string executable{};                         // its real path
   std::function<bool(const std::string&)> write{};  // to this real path; false: errno tells why not
+  std::map<std::string, std::string> libraries{};   // in a root: the real file for each name that one may have
+};
+
+struct ThreadState {
+  int id = 0;
+  std::string activity{};  // "waits for a mutex that thread 101 holds"
+  std::string place{};     // as for Hardware::Stalled
 };
 
 class DiskVisitor;  // capture.h
@@ -121,6 +132,8 @@ class Machine {
 
   // While the processes are paused, the kernel still answers packets.
   virtual void SetPaused(bool paused) = 0;
+  // No thread stalls from now on.
+  virtual void EndStalls() = 0;
   // Sends SIGTERM.
   virtual void Terminate() = 0;
   // Kills all processes. The kernel closes their connections.
@@ -137,6 +150,7 @@ class Machine {
   [[nodiscard]] virtual bool running() const = 0;
   // The last requests that a real Linux might have granted, such as "io_uring_setup: Function not implemented".
   [[nodiscard]] virtual std::vector<std::string> Refusals() const = 0;
+  [[nodiscard]] virtual std::vector<ThreadState> Threads() const = 0;
   // They are valid until the machine runs again.
   [[nodiscard]] virtual std::vector<CoreFile> CoreFiles() const = 0;
   [[nodiscard]] virtual std::uint64_t calls() const = 0;

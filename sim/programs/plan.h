@@ -111,7 +111,19 @@ struct ProgramsPlan {
   std::vector<std::uint16_t> backend_ports{};  // besides those of OTLP
   core::Duration date = kUsualDate;            // of the run's beginning, since 1970
   std::vector<std::string> root_paths{};       // the real folders and archives of the roots that its nodes may have
+  bool is_control = false;                     // another run asks how this one goes, so it asks no further one
 };
+
+// The only program is a test.
+inline bool IsLoneTest(const Plan& plan) {
+  return plan.programs && !plan.programs->machines.empty() && plan.programs->machines.front().is_test;
+}
+// Gives the list to all machines. Null: they draw their stalls.
+inline void ListStalls(const std::shared_ptr<const StallList>& list, Plan& plan) {
+  const auto programs = std::make_shared<ProgramsPlan>(*plan.programs);
+  for (MachinePlan& machine : programs->machines) machine.threads.listed = list;
+  plan.programs = programs;
+}
 
 inline bool HasServices(const Plan& plan) { return plan.programs && plan.programs->services; }
 inline std::uint32_t FirstClientOf(const Plan& plan) { return plan.nodes + (HasServices(plan) ? 1 : 0); }

@@ -10,6 +10,7 @@
 #include "sim/assertion_counts.h"
 #include "sim/programs/inputs.h"
 #include "sim/programs/moment.h"
+#include "sim/programs/stall.h"
 #include "sim/report.h"
 
 namespace sim::programs {
@@ -72,6 +73,7 @@ struct ProgramsReport {
   bool has_written = false;                      // some member has changed a file or printed more than error messages
   std::shared_ptr<const TracesReport> traces{};  // null: the scenario has none
   std::uint32_t client_machines = 0;
+  std::vector<Stall> stalls{};  // only of a run with a trail
 };
 
 // An empty report if the nodes are no programs.

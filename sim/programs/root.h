@@ -32,6 +32,9 @@ struct RootFile {
   std::optional<Listing> listing{};  // of a folder that a run has listed
 };
 
+// The end of the reason why a run of a pack is unsupported.
+inline constexpr const char* kLackedByPack = ", which the pack lacks";
+
 // The defaults of an image (OCI Image Format Specification, "Image Configuration").
 struct ImageSettings {
   std::vector<std::string> command{}, environment{}, volumes{};

@@ -3,6 +3,7 @@
 #include <unistd.h>
 
 #include "sim/programs/files/open_file.h"
+#include "sim/programs/files/overlay.h"
 #include "sim/programs/files/walk.h"
 #include "sim/programs/kernel/process.h"
 
@@ -220,6 +221,7 @@ Result CheckGrowth(Call& call, const Inode& file, std::uint64_t size) {
 }
 
 Result Truncate(Call& call, Inode& file, std::uint64_t size) {
+  CopyUp(StateOf(call), file);
   if (const Result error = size > file.size() ? CheckGrowth(call, file, size) : 0) return error;
   if (size < file.size() && (file.seals & F_SEAL_SHRINK) != 0) return -EPERM;
   State& state = StateOf(call);

@@ -83,7 +83,7 @@ void FileSystem::ChangeRoot() { files::Boot(*state_); }
 
 FileRef FileSystem::OpenFolder(const std::string& path) {
   const files::Place place = files::Walk(*state_, nullptr, state_->root, path + "/", files::LastLink::kFollow);
-  if (place.Missing() != 0) throw CannotRun("the image lacks its working folder " + path);
+  if (place.Missing() != 0) throw CannotRun("cannot start in " + path + ", which is no folder");
   return std::make_shared<files::OpenFile>(*state_, place.inode, O_PATH);
 }
 

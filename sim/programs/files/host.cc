@@ -9,6 +9,7 @@ namespace sim::programs::files {
 namespace {
 
 constexpr std::size_t kMostAbsent = 65'536;
+constexpr std::array kFoldersOfSystem{"/etc", "/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/share", "/var"};
 
 // The real permissions depend on the umask of the user who made the file.
 mode_t ShownMode(const RootFile& file) {
@@ -17,12 +18,7 @@ mode_t ShownMode(const RootFile& file) {
   return S_IFREG | (file.is_executable ? 0755 : 0644);
 }
 
-// Python lists the folder of its script. Files that runs leave there must not change the digest of a replay.
-bool IsLeftByRuns(const Inode& folder, std::string_view name) {
-  return !folder.installed && (name.ends_with(".seed") || name == "__pycache__");
-}
-
-[[noreturn]] void PackLacks(const std::string& what) { throw Unsupported(what + ", which the pack lacks"); }
+[[noreturn]] void PackLacks(const std::string& what) { throw Unsupported(what + kLackedByPack); }
 
 }  // namespace
 
@@ -38,6 +34,17 @@ std::pair<const Root&, std::string> Host::Locate(const std::string& path) const 
   if (!IsOfScenario(path)) return {plan_.root ? *plan_.root : machine_, path};
   if (plan_.packed) return {*plan_.packed, path};
   return {scenario_, path.substr(kScenarioFolder.size())};
+}
+
+// Python lists the folder of its script, and pytest searches all of it. So the files that runs leave there must not
+// change the digest of a replay. A corpus even changes during a run.
+bool Host::IsLeftByRuns(const Inode& folder, const std::string& name) const {
+  if (folder.installed) return false;
+  if (name.ends_with(".seed") || name == "__pycache__" || (plan_.is_test && name == ".pytest_cache")) return true;
+  if (plan_.packed) return false;
+  const std::string path = Locate(PathBelow(folder.host_path, name)).second;
+  if (name.ends_with(".pack")) return scenario_.Find(path.substr(0, path.rfind('.')) + ".seed").exists();
+  return plan_.is_test && scenario_.Find(path + "/shards").exists() && scenario_.Find(path + "/violations").exists();
 }
 
 InputUse Host::Use() const {
@@ -129,7 +136,11 @@ void Host::NoteOpened(const Inode& file) {
   if (input.read) return;
   input.read = Use();
   const bool is_beside = !plan_.root && !scenario_.folder.empty() && LiesIn(file.host_path, scenario_.folder);
-  input.is_code = is_beside || IsOfScenario(file.host_path);
+  const auto lies_in = [&](const char* folder) { return LiesIn(file.host_path, folder); };
+  const bool is_of_application =
+      plan_.root && !plan_.root->name.empty() && std::ranges::none_of(kFoldersOfSystem, lies_in);
+  const bool is_named = context_.settings.is_portable() && std::ranges::count(plan_.command, file.host_path) > 0;
+  input.is_code = is_beside || is_of_application || is_named || IsOfScenario(file.host_path);
   for (const std::string_view end : {".jar", ".class", "/lib/modules", ".py", ".pyc", ".zip", ".js", ".mjs", ".cjs",
                                      ".wasm", ".rb", ".pl", ".pm", ".lua", ".sh", ".beam", ".dll"}) {
     if (file.host_path.ends_with(end)) input.is_code = true;

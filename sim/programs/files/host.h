@@ -34,7 +34,8 @@ class Host {
   int Open(const Inode& file);
   std::string Read(const Inode& file, Range range);
 
-  // These mark the input if it holds code. A file beside the scenario counts too, since a fix may change it.
+  // These mark the input if it holds code. Other files count too if a fix may change them: those beside the scenario,
+  // those that the command names, and those of a root outside the system's folders.
   void NoteOpened(const Inode& file);
   void NoteMapped(const Inode& file);
   void NoteExecuted(const Inode& file) { InputAt(file.host_path).is_code = true; }
@@ -52,6 +53,7 @@ class Host {
   };
 
   [[nodiscard]] bool IsOfScenario(const std::string& path) const;
+  [[nodiscard]] bool IsLeftByRuns(const Inode& folder, const std::string& name) const;
   // The root that has the path, and its form there.
   [[nodiscard]] std::pair<const Root&, std::string> Locate(const std::string& path) const;
   Input& InputAt(const std::string& path);

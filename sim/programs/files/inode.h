@@ -142,7 +142,8 @@ struct Inode : std::enable_shared_from_this<Inode> {
   std::string host_path;      // in its root, without links
   std::string host_contents;  // the real file
   std::uint64_t host_size = 0;
-  bool installed = false;  // it shows its real time
+  std::set<std::string> copied_names;  // of a test's folder: `entries` alone decides whether these exist
+  bool installed = false;              // it shows its real time
 
   // proc.h
   int task = 0;

@@ -6,6 +6,7 @@
 // 4. the volumes of the disk. A file of the plan that lies in no volume is mounted alone, as a container would have it.
 #include <system_error>
 
+#include "sim/programs/files/overlay.h"
 #include "sim/programs/files/walk.h"
 
 namespace sim::programs::files {
@@ -89,7 +90,15 @@ void ShowNamedFiles(State& state) {
 
 void ShowScenario(State& state) {
   if (state.plan.scenario_folder.empty()) return;
-  state.host.Find(*state.root, std::string(kScenarioFolder.substr(1)));
+  FindRealFile(state, *state.root, std::string(kScenarioFolder.substr(1)));
+}
+
+// A later image may have more of them. The folders in memory are writable already.
+void AddVolumesOfImage(State& state) {
+  for (const std::string& path : state.plan.root->settings.volumes) {
+    const Place place = Prepare(state, path);
+    if (!place.inode || place.inode->store == Store::kHost) InstallAt(state, place, Store::kDisk, kFolderMode);
+  }
 }
 
 void MakeDisk(State& state) {
@@ -137,11 +146,12 @@ void Boot(State& state) {
     place.folder->SetEntry(place.name, volume);
   }
   if (state.volumes.empty()) MakeDisk(state);
-  if (!state.plan.root) return;
-  for (const std::string& path : state.plan.root->settings.volumes) {  // a later image may have more of them
-    const Place place = Prepare(state, path);
-    if (!place.inode || place.inode->store != Store::kDisk) InstallAt(state, place, Store::kDisk, kFolderMode);
-  }
+  if (state.plan.root) AddVolumesOfImage(state);
+  // A volume may have hidden the file, and a failed assertion would then go unheard.
+  const InodeRef assertions = Walk(state, nullptr, state.root, kAssertionsFile, LastLink::kFollow).inode;
+  if (assertions || !state.context.settings.is_portable()) return;
+  Install(state, kAssertionsFolder, Store::kMemory, kFolderMode);
+  Install(state, kAssertionsFile, Store::kMemory, S_IFREG | 0644).takes_assertions = true;
 }
 
 }  // namespace sim::programs::files

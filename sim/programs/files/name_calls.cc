@@ -3,6 +3,7 @@
 
 #include <cstdio>
 
+#include "sim/programs/files/overlay.h"
 #include "sim/programs/files/walk.h"
 #include "sim/programs/kernel/process.h"
 
@@ -89,6 +90,7 @@ Result RemoveFolder(Call& call, int folder, Address path) {
   if (!place.has_plain_name()) return place.name == "." ? -EINVAL : -ENOTEMPTY;
   CheckRemovable(place);
   if (!place.inode->is_folder()) return -ENOTDIR;
+  CopyUp(StateOf(call), *place.inode);
   return place.inode->entries.empty() ? RemoveName(StateOf(call), place) : -ENOTEMPTY;
 }
 

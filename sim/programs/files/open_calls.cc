@@ -8,6 +8,7 @@
 #include <span>
 
 #include "sim/programs/files/open_file.h"
+#include "sim/programs/files/overlay.h"
 #include "sim/programs/files/proc.h"
 #include "sim/programs/files/walk.h"
 #include "sim/programs/kernel/kernel.h"
@@ -77,6 +78,7 @@ Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
     StateOf(call).host.NoteOpened(*inode);
     if (const int real = StateOf(call).host.Open(*inode); real < 0) return real;
   }
+  if (writes) CopyUp(StateOf(call), *inode);
   const Result fd = InstallOpenFile(call, inode, flags);
   if (fd < 0 || !inode->is_regular() || (flags & O_TRUNC) == 0) return fd;
   const Result error = Truncate(call, *inode, 0);
@@ -132,6 +134,7 @@ std::vector<OpenFile::Listed> ListFolder(Call& call, Inode& folder) {
   known.insert(folder.entries.begin(), folder.entries.end());
   std::map<std::string, mode_t> modes;
   if (!folder.host_path.empty()) modes = StateOf(call).host.List(folder);
+  for (const std::string& name : folder.copied_names) modes.erase(name);
   for (const auto& [name, inode] : known) modes[name] = inode->mode;
   const InodeRef parent = folder.parent.lock();
   std::vector<OpenFile::Listed> listing;

@@ -5,6 +5,7 @@
 #include <climits>
 
 #include "sim/programs/files/open_file.h"
+#include "sim/programs/files/overlay.h"
 #include "sim/programs/files/proc.h"
 #include "sim/programs/kernel/process.h"
 
@@ -57,7 +58,7 @@ struct Walker {
       return entry->second;
     }
     if (folder->list != nullptr && call != nullptr) return ListProc(*call, *folder, name)[name];
-    return folder->host_path.empty() ? nullptr : state.host.Find(*folder, name);
+    return folder->host_path.empty() ? nullptr : FindRealFile(state, *folder, name);
   }
 
   State& state;

@@ -25,6 +25,16 @@ struct Stop {
   std::uint64_t number = 0;
   Arguments arguments{};
   Duration elapsed{};  // by readings of the clock
+
+  enum class Kind : std::uint8_t {
+    kCall,   // or a fault
+    kPause,  // it has said that it waits in a loop
+    kSpin,   // it is in a loop that it cannot leave by itself
+    kLock,   // it is at a lock or an atomic instruction
+  };
+  Kind kind = Kind::kCall;
+  std::uint64_t point = 0;  // with kLock; these two are as in Stall
+  std::uint32_t pass = 0;
 };
 
 // One line of /proc/PID/maps. The last two fields are the real machine's, and a program must never see them.
@@ -49,10 +59,11 @@ struct Image {
   std::vector<std::string> environment{};
   std::array<char, 16> random{};  // AT_RANDOM
   bool traps_cpuid = false;
-  std::string name{};             // AT_EXECFN; if it is empty, the real kernel's name stays
-  bool has_fixed_layout = false;  // the tracer loads the program, and places its mappings
-  int interpreter = -1;           // then a real descriptor of its dynamic loader, if it has one
-  bool has_fixed_processor = false;
+  std::string name{};                // AT_EXECFN; if it is empty, the real kernel's name stays
+  bool has_fixed_layout = false;     // the tracer loads the program, and places its mappings
+  int interpreter = -1;              // then a real descriptor of its dynamic loader, if it has one
+  bool has_fixed_processor = false;  // then its spins stop it too
+  bool stops_at_locks = false;
 
   // The vector follows the arguments and the environment on a new stack (System V ABI for AMD64, §3.4.1).
   [[nodiscard]] Address AuxiliaryVectorOn(Address stack) const {
@@ -87,8 +98,14 @@ class Cpu : public Memory {
  public:
   virtual ~Cpu() = default;
 
-  // Runs up to the next call or fault. Throws Unsupported if neither comes.
+  // Runs up to the next stop. Throws Unsupported if none comes.
   virtual Stop Resume(Duration monotonic, Duration wall) = 0;
+  // After kLock: executes up to so many instructions.
+  virtual void Advance(std::uint32_t steps) = 0;
+  // After kSpin: whether the memory that the loop uses is unchanged.
+  virtual bool StillSpins() = 0;
+  // "Transfer (bank.cc:12) < main (bank.cc:30)"
+  virtual std::string Whereabouts() = 0;
   virtual void Return(Result result) = 0;
   // The thread will make this call again.
   virtual void Repeat(std::uint64_t number) = 0;

@@ -34,6 +34,21 @@ ElfFile::ElfFile(int descriptor) : descriptor_(descriptor) {
 
 std::vector<Elf64_Shdr> ElfFile::Sections() const { return Table<Elf64_Shdr>(header_.e_shoff, header_.e_shnum); }
 
+std::vector<ElfSymbol> ElfFile::Symbols(const Elf64_Shdr& table) const {
+  constexpr std::size_t kLongestName = 64;
+  const std::vector<Elf64_Shdr> sections = Sections();
+  std::vector<ElfSymbol> symbols;
+  if ((table.sh_type != SHT_SYMTAB && table.sh_type != SHT_DYNSYM) || table.sh_link >= sections.size()) return symbols;
+  const std::string names = Bytes(sections[table.sh_link].sh_offset, sections[table.sh_link].sh_size);
+  for (const Elf64_Sym& symbol : Table<Elf64_Sym>(table.sh_offset, table.sh_size / sizeof(Elf64_Sym))) {
+    const std::string_view name =
+        std::string_view(names).substr(std::min<std::size_t>(symbol.st_name, names.size()), kLongestName);
+    symbols.push_back({std::string(name.substr(0, name.find('\0'))), symbol.st_shndx == SHN_UNDEF ? 0 : symbol.st_value,
+                       symbol.st_size});
+  }
+  return symbols;
+}
+
 std::string ElfFile::Interpreter() const {
   const auto segment = std::ranges::find(segments_, Elf64_Word{PT_INTERP}, &Elf64_Phdr::p_type);
   if (segment == segments_.end() || segment->p_filesz > PATH_MAX) return "";

@@ -13,6 +13,12 @@ namespace sim::programs {
 // For a new file, in which the headers of the segments follow it.
 Elf64_Ehdr ElfHeader(Elf64_Half type, std::size_t segments);
 
+struct ElfSymbol {
+  std::string name;
+  std::uint64_t address = 0;  // 0: another file defines it
+  std::uint64_t size = 0;
+};
+
 class ElfFile {
  public:
   // The descriptor stays the caller's.
@@ -21,6 +27,8 @@ class ElfFile {
   [[nodiscard]] const Elf64_Ehdr& header() const { return header_; }
   [[nodiscard]] const std::vector<Elf64_Phdr>& segments() const { return segments_; }
   [[nodiscard]] std::vector<Elf64_Shdr> Sections() const;
+  // The entries of a section of symbols. Of a long name, only the beginning.
+  [[nodiscard]] std::vector<ElfSymbol> Symbols(const Elf64_Shdr& table) const;
   // The path of its dynamic loader. Empty: it is static.
   [[nodiscard]] std::string Interpreter() const;
 

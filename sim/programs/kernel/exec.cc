@@ -129,6 +129,7 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
   image.backing = BackingOf(*binary);
   image.has_fixed_processor = call.context.settings.is_portable();
   image.has_fixed_layout = call.context.settings.is_portable() || call.kernel.plan.root;
+  image.stops_at_locks = call.kernel.plan.threads.stall_at_locks != Ratio{} && !call.process.is_of_task;
   const FileRef interpreter = OpenInterpreter(call, image);
   if (interpreter) image.interpreter = BackingOf(*interpreter);
   call.context.FillRandom(image.random);
@@ -164,6 +165,8 @@ std::vector<std::string> EnvironmentOf(const MachinePlan& plan) {
                                "TZ=UTC",
                                "ANTITHESIS_SDK_LOCAL_OUTPUT=" + std::string(kAssertionsFile),
                                "ANTITHESIS_OUTPUT_DIR=" + std::string(kAssertionsFolder)};
+  // LeakSanitizer would trace its own process, which has a tracer already. AddressSanitizer reads this variable too.
+  if (plan.kernel.is_portable()) all.emplace_back("LSAN_OPTIONS=detect_leaks=0");
   for (const std::string& entry : plan.environment) {
     const std::string name = entry.substr(0, entry.find('=')) + "=";
     const auto same = std::ranges::find_if(all, [&](const std::string& other) { return other.starts_with(name); });

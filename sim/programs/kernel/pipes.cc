@@ -183,7 +183,7 @@ Result AwaitOtherEnd(Call& call, int flags) {
 
 std::shared_ptr<Pipe> OpenStandardStreams(Kernel& kernel, Process& process) {
   std::shared_ptr<Pipe> input = NewPipe(kernel);
-  input->endless = !process.is_of_task;
+  input->endless = !process.is_of_task && !kernel.plan.is_test;
   process.Install(std::make_shared<PipeFile>(kernel.context, O_RDONLY, input), 0);
   for (const int stream : {1, 2})
     process.Install(

@@ -97,7 +97,9 @@ struct Thread {
   bool continued = false;       // by SIGCONT, during its call
   std::uint64_t yields = 0;     // so far
   std::uint64_t submitted = 0;  // requests of its io_submit
-  int policy = 0;               // of sched_setscheduler(2); it changes no schedule
+  std::uint32_t spins = 0;      // and pauses, since its last call
+  bool is_spinning = false;
+  int policy = 0;  // of sched_setscheduler(2); it changes no schedule
   Duration used{};
 };
 

@@ -16,12 +16,15 @@
 #include "sim/programs/kernel/processes.h"
 #include "sim/programs/kernel/signals.h"
 #include "sim/programs/kernel/stalls.h"
+#include "sim/programs/kernel/waits.h"
 
 namespace sim::programs {
 namespace {
 
 constexpr Duration kCallCost = std::chrono::microseconds(2);
 constexpr Duration kTimeSlice = std::chrono::microseconds(100);
+constexpr Duration kRestPerPause = std::chrono::nanoseconds(30), kRestPerSpin = std::chrono::microseconds(20);
+constexpr Duration kLongestRest = std::chrono::milliseconds(5);
 // The uptime at which the command starts. Programs take a reading near zero for "never".
 constexpr Duration kBootTime = std::chrono::seconds(100);
 constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
@@ -50,6 +53,19 @@ std::string RealExecutableOf(const Process& process, const Cpu& cpu) {
   return process.executable;
 }
 
+std::map<std::string, std::string> LibrariesInRoot(const Kernel& kernel, const Cpu& cpu) {
+  std::map<std::string, std::string> libraries;
+  if (!kernel.plan.root) return libraries;
+  const std::vector<Mapping> mappings = cpu.Mappings();
+  for (const auto& [place, input] : kernel.files.inputs()) {
+    const std::string& path = place.second;
+    const std::string real = (input.file.target.empty() ? input.file : kernel.plan.root->Follow(path)).contents;
+    if (!real.empty() && std::ranges::count(mappings, real, &Mapping::path) > 0)
+      libraries[path.substr(path.rfind('/') + 1)] = real;
+  }
+  return libraries;
+}
+
 std::vector<CoreFile> CoreFilesOf(const Kernel& kernel) {
   std::vector<CoreFile> files;
   for (const auto& process : kernel.processes) {
@@ -58,7 +74,8 @@ std::vector<CoreFile> CoreFilesOf(const Kernel& kernel) {
     for (const Thread* thread : process->threads) threads[thread->id] = thread->cpu.get();
     Cpu& cpu = *process->threads.front()->cpu;
     files.push_back({process->id, RealExecutableOf(*process, cpu),
-                     [&cpu, threads](const std::string& path) { return cpu.WriteCore(path, threads); }});
+                     [&cpu, threads](const std::string& path) { return cpu.WriteCore(path, threads); },
+                     LibrariesInRoot(kernel, cpu)});
   }
   return files;
 }
@@ -117,6 +134,8 @@ class ScheduledMachine final : public Machine {
   std::uint32_t ResetConnections(std::uint32_t node) override { return kernel_.network.ResetConnections(node); }
   void SetPaused(bool paused) override { paused_ = paused; }
 
+  void EndStalls() override { stalls_.End(); }
+
   void Terminate() override {
     for (const auto& process : kernel_.processes) {
       if (process->parent == nullptr && !process->is_of_task)
@@ -154,9 +173,18 @@ class ScheduledMachine final : public Machine {
     return std::ranges::any_of(kernel_.threads, [](const auto& thread) { return !thread->process.is_of_task; });
   }
   [[nodiscard]] std::vector<std::string> Refusals() const override { return kernel_.refusals.texts(); }
+  [[nodiscard]] std::vector<ThreadState> Threads() const override {
+    constexpr std::size_t kMostPlaces = 32;
+    std::vector<ThreadState> states;
+    states.reserve(kernel_.threads.size());
+    for (const auto& thread : kernel_.threads)
+      states.push_back(
+          {thread->id, ActivityOf(*thread), states.size() < kMostPlaces ? thread->cpu->Whereabouts() : ""});
+    return states;
+  }
   [[nodiscard]] std::vector<CoreFile> CoreFiles() const override { return CoreFilesOf(kernel_); }
   [[nodiscard]] std::uint64_t calls() const override { return context_.calls; }
-  [[nodiscard]] std::uint64_t stalls() const override { return stalls_; }
+  [[nodiscard]] std::uint64_t stalls() const override { return stalls_.count(); }
   [[nodiscard]] core::Fingerprint digest() const override { return context_.digest; }
   [[nodiscard]] const Inputs& inputs() const override { return kernel_.files.inputs(); }
   void VisitDisk(DiskVisitor& visitor) const override { kernel_.files.VisitDisk(visitor); }
@@ -198,6 +226,9 @@ class ScheduledMachine final : public Machine {
           next = std::min(next, thread->stalled_until);
           continue;
         }
+        if (thread->is_spinning && thread->state == Thread::State::kReady && !HasSignal(*thread) &&
+            thread->cpu->StillSpins())
+          continue;
         if (thread->state == Thread::State::kReady) ready_.push_back(thread.get());
         if (thread->state != Thread::State::kBlocked) continue;
         next = std::min(next, thread->call.deadline());
@@ -225,25 +256,37 @@ class ScheduledMachine final : public Machine {
   void Step(Thread& thread) {
     DeliverSignals(thread);
     if (thread.state == Thread::State::kEnded || thread.process.stopped) return;
-    const Stop stop = thread.cpu->Resume(context_.now, context_.wall());
-    for (Duration* time : {&context_.now, &thread.used, &thread.process.used}) *time += kCallCost + stop.elapsed;
+    thread.is_spinning = false;
+    Stop stop = thread.cpu->Resume(context_.now, context_.wall());
+    for (; stop.kind == Stop::Kind::kLock; stop = thread.cpu->Resume(context_.now, context_.wall())) {
+      Charge(thread, stop.elapsed);
+      // The steps before a stall may read the clock once more, and it must not go back.
+      if (stalls_.AtLock(thread, stop)) return Charge(thread, kCallCost);
+    }
+    Charge(thread, kCallCost + stop.elapsed);
     ++context_.calls;
+    if (stop.kind != Stop::Kind::kCall) return Rest(thread, stop.kind);
+    thread.spins = 0;
     if (stop.fault != 0) {
       siginfo_t info = SignalInfo(stop.fault, stop.fault_code, 0);
       info.si_addr = std::bit_cast<void*>(stop.fault_address);
       return ForceSignal(thread, info);
     }
     thread.call.Begin(stop.number, stop.arguments);
-    if (!Stall(thread, StallBefore(thread.call))) return Attempt(thread);
+    if (!stalls_.BeforeCall(thread)) return Attempt(thread);
     thread.state = Thread::State::kBlocked;
     thread.call.Wake();
   }
 
-  bool Stall(Thread& thread, Duration length) {
-    if (length == Duration{}) return false;
-    thread.stalled_until = context_.now + length;
-    ++stalls_;
-    return true;
+  // The longer a thread has spun, the longer it waits before it looks again.
+  void Rest(Thread& thread, Stop::Kind kind) {
+    thread.is_spinning = kind == Stop::Kind::kSpin;
+    thread.stalled_until =
+        context_.now + std::min(++thread.spins * (thread.is_spinning ? kRestPerSpin : kRestPerPause), kLongestRest);
+  }
+
+  void Charge(Thread& thread, Duration length) {
+    for (Duration* time : {&context_.now, &thread.used, &thread.process.used}) *time += length;
   }
 
   void Attempt(Thread& thread) {
@@ -261,7 +304,7 @@ class ScheduledMachine final : public Machine {
     thread.call.End();
     if (thread.state == Thread::State::kEnded) return;
     thread.state = Thread::State::kReady;
-    if (!RevealsRealMachine(thread.call.number)) Stall(thread, StallAfter(thread.call, result));
+    if (!RevealsRealMachine(thread.call.number)) stalls_.AfterCall(thread, result);
     if (result != kNoResult) thread.cpu->Return(result);
     // At once, so that the signal interrupts no other thread, and while the call's own mask applies.
     if (result == -EINTR) DeliverSignals(thread);
@@ -284,7 +327,8 @@ class ScheduledMachine final : public Machine {
       const int status = *process->status;
       const Exit exit{WEXITSTATUS(status), WTERMSIG(status)};
       if (process->id == task_) context_.hardware.TaskEnded(exit);
-      if (process->is_of_task || (running() && (process->id != command_ || status == 0))) continue;
+      if (process->is_of_task || (running() && (process->id != command_ || (status == 0 && !kernel_.plan.is_test))))
+        continue;
       KillIf([](const Process& one) { return !one.is_of_task; });
       kernel_.has_ended = true;  // a task may have ended too
       return context_.hardware.Exited(exit);
@@ -298,7 +342,7 @@ class ScheduledMachine final : public Machine {
   std::shared_ptr<Pipe> input_;
   std::vector<Thread*> ready_;
   Duration engine_now_{};
-  std::uint64_t stalls_ = 0;
+  Stalls stalls_{kernel_.plan};
   int command_ = 0;  // the id of its first process
   int task_ = 0;     // likewise, of the last task
   int last_thread_ = 0;

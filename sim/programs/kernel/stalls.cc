@@ -13,24 +13,60 @@ constexpr auto kOutputCalls = std::to_array<std::uint64_t>(
      SYS_renameat, SYS_renameat2, SYS_link,      SYS_linkat,  SYS_unlink,   SYS_unlinkat});
 constexpr std::uint32_t kTimesRarerAfterCall = 16;
 
-Duration DrawStall(const Call& call, Ratio chance) {
-  const auto draw = [&](std::uint64_t bound) { return call.context.hardware.Draw(Topic::kSchedule, bound); };
-  if (!chance.Happens(draw)) return {};
-  const core::Between& time = call.kernel.plan.threads.stall_time;
-  return time.min + Duration{draw((time.max - time.min).count() + 1)};
-}
+constexpr std::uint64_t kPassesToHalveChance = 3;
 
 }  // namespace
 
-Duration StallBefore(const Call& call) {
-  if (std::ranges::count(kOutputCalls, call.number) == 0) return {};
-  return DrawStall(call, call.kernel.plan.threads.stall);
+Stalls::Stalls(const MachinePlan& plan) : plan_(plan) {
+  if (!plan.threads.listed) return;
+  for (const Stall& stall : plan.threads.listed->stalls) listed_[stall.key()] = &stall;
+}
+
+bool Stalls::BeforeCall(Thread& thread) {
+  return std::ranges::count(kOutputCalls, thread.call.number) > 0 && AtCall(thread, plan_.threads.stall, false);
 }
 
 // A call that moved bytes or woke a thread has a positive result. A sleep or an idle poll has none.
-Duration StallAfter(const Call& call, Result result) {
-  if (result <= 0) return {};
-  return DrawStall(call, Ratio{call.kernel.plan.threads.stall.parts_per_billion / kTimesRarerAfterCall});
+bool Stalls::AfterCall(Thread& thread, Result result) {
+  return result > 0 && AtCall(thread, Ratio{plan_.threads.stall.parts_per_billion / kTimesRarerAfterCall}, true);
+}
+
+// It draws even if the stalls are listed, since the choice of threads uses the same sequence.
+bool Stalls::AtCall(Thread& thread, Ratio chance, bool is_after) {
+  if (chance == Ratio{}) return false;
+  const auto draw = [&](std::uint64_t bound) { return thread.call.context.hardware.Draw(Topic::kSchedule, bound); };
+  const std::uint64_t point =
+      (static_cast<std::uint64_t>(thread.id) * std::tuple_size_v<CallTable> + thread.call.number) * 2 +
+      (is_after ? 1 : 0);
+  Stall stall{plan_.node, point, passes_[point]++};
+  const core::Between& time = plan_.threads.stall_time;
+  if (chance.Happens(draw)) stall.length = time.min + Duration{draw((time.max - time.min).count() + 1)};
+  return Begin(thread, stall, false);
+}
+
+bool Stalls::AtLock(Thread& thread, const Stop& stop) {
+  const auto draw = [&](std::uint64_t bound) { return thread.call.context.hardware.Draw(Topic::kLocks, bound); };
+  const Ratio chance{static_cast<std::uint32_t>(plan_.threads.stall_at_locks.parts_per_billion * kPassesToHalveChance /
+                                                (kPassesToHalveChance + stop.pass))};
+  Stall stall{plan_.node, stop.point, stop.pass};
+  if (chance.Happens(draw)) {
+    const auto nanoseconds = [](Duration time) { return std::max<std::uint64_t>(time.count(), 1); };
+    const core::Between& time = plan_.threads.stall_time;
+    stall.steps = static_cast<std::uint32_t>(LogUniform(1, Stall::kMostSteps + 1, draw) - 1);
+    stall.length = Duration{LogUniform(nanoseconds(time.min), nanoseconds(time.max), draw)};
+  }
+  return Begin(thread, stall, true);
+}
+
+bool Stalls::Begin(Thread& thread, const Stall& drawn, bool is_at_lock) {
+  const auto listed = listed_.find(drawn.key());
+  const Stall& stall = listed == listed_.end() ? drawn : *listed->second;
+  if (have_ended_ || stall.length == Duration{} || (plan_.threads.listed && listed == listed_.end())) return false;
+  if (is_at_lock) thread.cpu->Advance(stall.steps);
+  thread.stalled_until = thread.call.context.now + stall.length;
+  ++count_;
+  thread.call.context.hardware.Stalled(stall, thread.id, [&] { return thread.cpu->Whereabouts(); });
+  return true;
 }
 
 }  // namespace sim::programs

@@ -1,15 +1,41 @@
 // A stall makes one thread wait while the others run, as when Linux gives its processor to another task.
 //
-// Most stalls come before output, so that another thread's output can overtake it. The thread waits inside its call.
-// So a runtime with one processor, such as Go's, sees a slow call and hands its work to another thread.
+// Most stalls at calls come before output, so that another thread's output can overtake it. The thread waits inside its
+// call. So a runtime with one processor, such as Go's, sees a slow call and hands its work to another thread.
+//
+// A race without a call in its window needs a stall near a lock or an atomic instruction. Each pass of such a point
+// lowers its chance, so a hot lock does not hide a rare one.
 #pragma once
 
+#include <cstdint>
+#include <map>
+
 #include "sim/programs/kernel/call.h"
+#include "sim/programs/machine.h"
 
 namespace sim::programs {
 
-// Both draw the length of a stall. Zero: there is none.
-Duration StallBefore(const Call& call);
-Duration StallAfter(const Call& call, Result result);
+class Stalls {
+ public:
+  explicit Stalls(const MachinePlan& plan);
+
+  // Each returns whether the thread stalls.
+  bool BeforeCall(Thread& thread);
+  bool AfterCall(Thread& thread, Result result);
+  bool AtLock(Thread& thread, const Stop& stop);
+
+  void End() { have_ended_ = true; }
+  [[nodiscard]] std::uint64_t count() const { return count_; }
+
+ private:
+  bool AtCall(Thread& thread, Ratio chance, bool is_after);
+  bool Begin(Thread& thread, const Stall& drawn, bool is_at_lock);
+
+  const MachinePlan& plan_;
+  std::map<decltype(Stall().key()), const Stall*> listed_;
+  std::map<std::uint64_t, std::uint32_t> passes_;  // of the points at calls
+  std::uint64_t count_ = 0;
+  bool have_ended_ = false;
+};
 
 }  // namespace sim::programs

@@ -21,10 +21,21 @@ constexpr std::uint8_t kHalt = 0xF4;
 void TracedThread::PatchSites(int backing, Address address, const Arguments& arguments) {
   if (!process_->has_fixed_processor || (arguments[2] & PROT_EXEC) == 0 || (arguments[3] & MAP_TYPE) != MAP_PRIVATE)
     return;
-  const std::shared_ptr<const Sites> sites = SitesOf(backing, SiteKind::kQuery);
+  const std::shared_ptr<const Sites> sites = SitesOf(backing, SiteKind::kEmulated);
   for (const std::uint64_t offset : *sites) {
     if (offset - arguments[5] < arguments[1]) Poke(address + offset - arguments[5], kHalt);
   }
+  if (process_->breakpoints) AddBreakpoints(*SitesOf(backing, SiteKind::kLock), address, arguments);
+}
+
+// A loop that counts its turns has no cycle (spins.cc), but usually has this instruction.
+bool TracedThread::EmulatePause() {
+  constexpr int kPatchedPause = 0x9000 | kHalt;
+  if (!process_->has_fixed_processor ||
+      (ptrace(PTRACE_PEEKTEXT, id_, registers_.rip, nullptr) & 0xFFFF) != kPatchedPause)
+    return false;
+  registers_.rip += 2;
+  return true;
 }
 
 bool TracedThread::EmulateQuery() {
@@ -62,7 +73,7 @@ bool TracedThread::LookAtGeneratedCode(Address fault) {
   const bool executes = fault == registers_.rip;
   std::string code(executes ? std::min(kBytesOfALook, mapping->first + mapping->second - fault) : 0, '\0');
   Read(fault, code);
-  const Sites sites = FindSites(code, SiteKind::kQuery);
+  const Sites sites = FindEmulated(code);
   for (const std::uint64_t offset : sites) Poke(fault + offset, kHalt);
   if (sites.empty() && --process_->looks_at_generated_code > 0) {
     const std::uint64_t protection = PROT_READ | (executes ? PROT_EXEC : PROT_WRITE);

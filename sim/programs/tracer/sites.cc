@@ -10,6 +10,7 @@
 #include "protocols/core/check.h"
 #include "sim/programs/kernel/elf_file.h"
 #include "sim/programs/tracer/decoder.h"
+#include "sim/programs/tracer/lock_sites.h"
 
 namespace sim::programs {
 namespace {
@@ -17,18 +18,6 @@ namespace {
 constexpr std::size_t kLeadBytes = 256;
 // About one in five instructions that random bytes give is unusual. So they pass for code once in a million times.
 constexpr std::size_t kShortestRun = 64;
-
-Sites CandidatesOfQueries(std::string_view code) {
-  Sites candidates;
-  for (const std::string_view bytes : {"\x0F\xA2", "\x0F\x01\xD0"}) {
-    const std::size_t before = bytes.size() - 1;  // the last byte is the rarest
-    for (std::size_t at = code.find(bytes.back(), before); at != code.npos; at = code.find(bytes.back(), at + 1)) {
-      if (code.substr(at - before).starts_with(bytes)) candidates.push_back(at - before);
-    }
-  }
-  std::ranges::sort(candidates);
-  return candidates;
-}
 
 // Decodes forwards, and skips the code that is far from any candidate.
 class Sweep {
@@ -79,15 +68,26 @@ std::map<std::uint64_t, std::uint64_t> CodeIn(const ElfFile& file) {
 
 }  // namespace
 
-Sites FindSites(std::string_view code, SiteKind /*kind*/) {
-  static std::mutex decoding;
-  const std::scoped_lock lock(decoding);
+Sites InstructionsAmong(Sites candidates, std::string_view code) {
+  std::ranges::sort(candidates);
   Sweep sweep(code);
   Sites sites;
-  for (const std::uint64_t candidate : CandidatesOfQueries(code)) {
-    if (sweep.IsInstruction(candidate)) sites.push_back(candidate);
+  for (const std::uint64_t candidate : candidates) {
+    if (candidate < code.size() && (sites.empty() || sites.back() != candidate) && sweep.IsInstruction(candidate))
+      sites.push_back(candidate);
   }
   return sites;
+}
+
+Sites FindEmulated(std::string_view code) {
+  Sites candidates;
+  for (const std::string_view bytes : {"\x0F\xA2", "\x0F\x01\xD0", "\xF3\x90"}) {
+    const std::size_t before = bytes.size() - 1;  // the last byte is the rarest
+    for (std::size_t at = code.find(bytes.back(), before); at != code.npos; at = code.find(bytes.back(), at + 1)) {
+      if (code.substr(at - before).starts_with(bytes)) candidates.push_back(at - before);
+    }
+  }
+  return InstructionsAmong(std::move(candidates), code);
 }
 
 std::shared_ptr<const Sites> SitesOf(int descriptor, SiteKind kind) {
@@ -103,11 +103,12 @@ std::shared_ptr<const Sites> SitesOf(int descriptor, SiteKind kind) {
   // A node's own file has no name here, and may change within one tick of the real clock.
   if (sites && status.st_nlink > 0) return sites;
   const ElfFile file(descriptor);
+  if (kind == SiteKind::kLock) return sites = std::make_shared<const Sites>(FindLocks(file));
   Sites found;
   std::uint64_t searched = 0;
   for (const auto& [offset, size] : CodeIn(file)) {
     if (offset < searched || !file.Has(offset, size)) continue;
-    for (const std::uint64_t site : FindSites(file.Bytes(offset, size), kind)) found.push_back(offset + site);
+    for (const std::uint64_t site : FindEmulated(file.Bytes(offset, size))) found.push_back(offset + site);
     searched = offset + size;
   }
   return sites = std::make_shared<const Sites>(std::move(found));

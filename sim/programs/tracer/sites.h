@@ -14,12 +14,15 @@
 namespace sim::programs {
 
 enum class SiteKind : std::uint8_t {
-  kQuery,  // cpuid and xgetbv
+  kEmulated,  // cpuid, xgetbv and pause
+  kLock,      // see lock_sites.h
 };
 
 using Sites = std::vector<std::uint64_t>;  // offsets, in rising order
 
-Sites FindSites(std::string_view code, SiteKind kind);
+Sites FindEmulated(std::string_view code);
+// The candidates at which an instruction begins.
+Sites InstructionsAmong(Sites candidates, std::string_view code);
 
 // The sites in a real ELF file. Each file is searched only once.
 std::shared_ptr<const Sites> SitesOf(int descriptor, SiteKind kind);

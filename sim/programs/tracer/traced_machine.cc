@@ -24,7 +24,8 @@ std::vector<std::string> GapsInPortability() {
     gaps.emplace_back("this processor lacks a part of x86-64-v3 or AES, so programs choose other code here");
   if (!Decoder().works()) {
     gaps.push_back(std::string("this build lacks Capstone, so xgetbv ") +
-                   (CanTrapCpuid() ? "shows" : "and cpuid show") + " the real processor");
+                   (CanTrapCpuid() ? "shows" : "and cpuid show") +
+                   " the real processor, and threads neither leave spins nor stall at locks");
   } else if (!CanTrapCpuid()) {
     gaps.emplace_back("this machine cannot trap cpuid, so generated code other than Java's sees the real processor");
   }

@@ -14,6 +14,8 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "sim/programs/tracer/decoder.h"
+#include "sim/programs/tracer/stack.h"
 
 namespace sim::programs {
 namespace {
@@ -62,10 +64,10 @@ void TracedThread::Trace(__ptrace_request request, Address address, const void* 
   KernelRefuses("ptrace");
 }
 
-void TracedThread::Continue(user_regs_struct registers) const {
+void TracedThread::Continue(user_regs_struct registers, __ptrace_request request) const {
   registers.orig_rax = kNoCall;
   Trace(PTRACE_SETREGS, 0, &registers);
-  Trace(PTRACE_CONT, 0, nullptr);
+  Trace(request, 0, nullptr);
 }
 
 int TracedThread::Wait(pid_t whom) const {
@@ -93,6 +95,7 @@ Stop TracedThread::Resume(Duration monotonic, Duration wall) {
   clock = {monotonic.count(), wall.count(), 0};
   tracer_.watchdog().Watch(process_->id, id_);
   const absl::Cleanup release = [this] { tracer_.watchdog().Release(); };
+  LeaveBreakpoint();
   Stop stop = RunToStop();
   // The program can overwrite the page.
   stop.elapsed = Duration(std::clamp<std::int64_t>(clock.readings, 0, 1 << 30) * ClockPage::kNanosecondsPerReading);
@@ -110,20 +113,54 @@ Stop TracedThread::RunToStop() {
     if (status >> 8 == PTRACE_EVENT_SECCOMP) {
       const Stop call{.number = r.orig_rax, .arguments = {r.rdi, r.rsi, r.rdx, r.r10, r.r8, r.r9}};
       if (ServeMemoryCall(call)) continue;
+      CountCallForBreakpoints();
       return call;
     }
-    if (status == SIGSTOP && tracer_.watchdog().Expired()) {
-      throw Unsupported(absl::StrCat("computes for ", Watchdog::kLimit.count(), " s without a system call, at ",
-                                     Place(), "; no other thread can run meanwhile"));
-    }
-    siginfo_t info{};
-    Trace(PTRACE_GETSIGINFO, 0, &info);
-    if (info.si_code <= 0) continue;  // sent from outside the simulation
-    if (status == SIGSYS) throw Unsupported("makes a 32-bit system call at " + Place());
-    if (status == SIGSEGV && info.si_code == SI_KERNEL && (EmulateTimeStampCounter() || EmulateQuery())) continue;
-    if (status == SIGSEGV && LookAtGeneratedCode(std::bit_cast<Address>(info.si_addr))) continue;
-    return {.fault = status, .fault_code = info.si_code, .fault_address = std::bit_cast<Address>(info.si_addr)};
+    if (const std::optional<Stop> stop = StopOfSignal(status)) return *stop;
   }
+}
+
+std::optional<Stop> TracedThread::StopOfSignal(int signal) {
+  constexpr std::int64_t kReadingsOfAWait = 1000;  // a loop that watches the counter waits for something
+  if (signal == SIGSTOP) {
+    if (process_->has_fixed_processor && StopsInCycle(tracer_.watchdog().StepsOfLook()))
+      return Stop{.kind = Stop::Kind::kSpin};
+    if (!tracer_.watchdog().Expired()) return std::nullopt;
+    throw Unsupported(absl::StrCat("computes for ", Watchdog::kLimit.count(), " s without a system call, in ",
+                                   Whereabouts(), "; no other thread can run meanwhile"));
+  }
+  siginfo_t info{};
+  Trace(PTRACE_GETSIGINFO, 0, &info);
+  if (info.si_code <= 0) return std::nullopt;  // sent from outside the simulation
+  if (signal == SIGSYS) throw Unsupported("makes a 32-bit system call at " + Place());
+  if (signal == SIGTRAP && ArmedSiteAt(registers_.rip - 1) != nullptr) return StopAtBreakpoint();
+  if (signal == SIGSEGV && info.si_code == SI_KERNEL) {
+    if (EmulateTimeStampCounter()) {
+      const bool waits = process_->has_fixed_processor && tracer_.clock().readings >= kReadingsOfAWait;
+      return waits ? std::optional(Stop{.kind = Stop::Kind::kPause}) : std::nullopt;
+    }
+    if (EmulateQuery()) return std::nullopt;
+    if (EmulatePause()) return Stop{.kind = Stop::Kind::kPause};
+  }
+  if (signal == SIGSEGV && LookAtGeneratedCode(std::bit_cast<Address>(info.si_addr))) return std::nullopt;
+  return Stop{.fault = signal, .fault_code = info.si_code, .fault_address = std::bit_cast<Address>(info.si_addr)};
+}
+
+bool TracedThread::Step() {
+  constexpr std::uint64_t kResumeFlag = 0x10000;  // a fault sets it, which the frame of a signal would show
+  const auto code = Peek(registers_.rip);
+  if (!MayBeStepped({code.data(), code.size()})) return false;
+  Continue(registers_, PTRACE_SINGLESTEP);
+  int status = Wait(id_);
+  for (; status == SIGSTOP; status = Wait(id_)) Trace(PTRACE_SINGLESTEP, 0, nullptr);  // the watchdog was late
+  Trace(PTRACE_GETREGS, 0, &registers_);
+  registers_.eflags &= ~kResumeFlag;
+  return status == SIGTRAP;
+}
+
+std::string TracedThread::Whereabouts() {
+  const std::string functions = DescribeStack(*this, registers_);
+  return functions.empty() ? Place() : functions;
 }
 
 // The counter ticks once in each simulated nanosecond.
@@ -140,13 +177,15 @@ bool TracedThread::EmulateTimeStampCounter() {
   return true;
 }
 
-std::uint8_t TracedThread::Poke(Address address, std::uint8_t byte) {
-  using Word = std::array<std::uint8_t, sizeof(Address)>;
-  const Address aligned = address - address % sizeof(Word);
-  auto word = std::bit_cast<Word>(ptrace(PTRACE_PEEKTEXT, id_, aligned, nullptr));
-  std::swap(word[address - aligned], byte);
+std::array<char, sizeof(Address)> TracedThread::Peek(Address address) const {
+  return std::bit_cast<std::array<char, sizeof(Address)>>(ptrace(PTRACE_PEEKTEXT, id_, address, nullptr));
+}
+
+void TracedThread::Poke(Address address, std::uint8_t byte) {
+  const Address aligned = address - address % sizeof(Address);
+  auto word = Peek(aligned);
+  word[address - aligned] = static_cast<char>(byte);
   Trace(PTRACE_POKETEXT, aligned, std::bit_cast<void*>(word));
-  return byte;
 }
 
 void TracedThread::Repeat(std::uint64_t number) {
@@ -256,6 +295,9 @@ std::unique_ptr<Cpu> TracedThread::Clone(std::uint64_t flags, Address stack, Add
       tracer_, is_thread ? process_ : std::make_shared<TracedProcess>(id, process_->group), id);
   child->Wait(id);
   if (!is_thread) static_cast<TracedMemory&>(*child->process_) = *process_;
+  if (process_->breakpoints && (flags & CLONE_VM) == 0)
+    child->process_->breakpoints = std::make_shared<Breakpoints>(*process_->breakpoints);
+  if (is_thread) ArmAllBreakpoints();
   child->registers_ = registers_;
   child->Return(0);
   if (stack != 0) child->registers_.rsp = stack;

@@ -8,6 +8,8 @@
 #include <memory>
 
 #include "sim/programs/kernel/cpu.h"
+#include "sim/programs/tracer/breakpoints.h"
+#include "sim/programs/tracer/sites.h"
 #include "sim/programs/tracer/tracer.h"
 
 namespace sim::programs {
@@ -25,6 +27,7 @@ struct TracedMemory {
   std::string auxiliary_vector;                                   // empty: the real kernel has it
   std::vector<std::pair<Address, std::uint64_t>> generated_code;  // the watched mappings, with their sizes
   int looks_at_generated_code = 0;                                // that remain
+  std::shared_ptr<Breakpoints> breakpoints;                       // null: it never stops at locks
 };
 
 // The destructor kills and reaps the process.
@@ -54,6 +57,9 @@ class TracedThread final : public Cpu {
   void Write(Address address, std::string_view bytes) override;
 
   Stop Resume(Duration monotonic, Duration wall) override;
+  void Advance(std::uint32_t steps) override;  // breakpoints.cc
+  bool StillSpins() override;                  // spins.cc
+  std::string Whereabouts() override;
   void Return(Result result) override { registers_.rax = static_cast<std::uint64_t>(result); }
   void Repeat(std::uint64_t number) override;
   [[nodiscard]] Address stack() const override { return registers_.rsp; }
@@ -74,7 +80,7 @@ class TracedThread final : public Cpu {
  private:
   void Trace(__ptrace_request request, Address address, const void* data) const;
   // Lets the thread run with these registers. The real kernel skips the call at which it had stopped.
-  void Continue(user_regs_struct registers) const;
+  void Continue(user_regs_struct registers, __ptrace_request request = PTRACE_CONT) const;
   // Returns the status of the next stop. `whom` is as for waitpid.
   int Wait(pid_t whom) const;
   [[nodiscard]] user_regs_struct RegistersFor(Address gadget, std::uint64_t number, const Arguments& arguments) const;
@@ -85,8 +91,26 @@ class TracedThread final : public Cpu {
   Result Direct(std::uint64_t number, const Arguments& arguments) {
     return CallAt(process_->vdso + kGadgetOffset, number, arguments);
   }
-  // Changes a byte, also of code. Returns its old value.
-  std::uint8_t Poke(Address address, std::uint8_t byte);
+  // These two also reach code. A bad address reads as ones.
+  [[nodiscard]] std::array<char, sizeof(Address)> Peek(Address address) const;
+  void Poke(Address address, std::uint8_t byte);
+  // Executes one instruction. False: it needs an ordinary run, and nothing has happened.
+  bool Step();
+  // Nothing: the thread goes on.
+  std::optional<Stop> StopOfSignal(int signal);
+
+  // --- breakpoints.cc ---
+  void AddBreakpoints(const Sites& sites, Address address, const Arguments& arguments);
+  void Arm(Address address);
+  void ArmAllBreakpoints();
+  void CountCallForBreakpoints();
+  [[nodiscard]] Breakpoints::Site* ArmedSiteAt(Address address) const;
+  Stop StopAtBreakpoint();
+  void LeaveBreakpoint();
+
+  // --- spins.cc ---
+  bool StopsInCycle(std::size_t most_steps);
+  [[nodiscard]] std::string VectorRegisters() const;
 
   // --- elf_loader.cc ---
   // Returns the difference between its addresses in memory and in the file.
@@ -102,6 +126,7 @@ class TracedThread final : public Cpu {
   // The arguments are those of an mmap that has returned this address.
   void PatchSites(int backing, Address address, const Arguments& arguments);
   bool EmulateQuery();
+  bool EmulatePause();
   // True: watching has caused this fault, and the thread may go on.
   bool LookAtGeneratedCode(Address fault);
 
@@ -109,6 +134,8 @@ class TracedThread final : public Cpu {
   std::shared_ptr<TracedProcess> process_;
   pid_t id_;
   user_regs_struct registers_{};  // with which it will resume
+  Address stopped_at_site_ = 0;
+  std::map<Address, std::string> memory_of_spin_;
 };
 
 }  // namespace sim::programs

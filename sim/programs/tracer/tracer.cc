@@ -221,6 +221,7 @@ std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
   const Address vdso = process->vdso = image.has_fixed_layout ? kVdsoAddress : kEarlyVdsoAddress;
   process->has_fixed_layout = image.has_fixed_layout;
   process->has_fixed_processor = image.has_fixed_processor;
+  if (image.stops_at_locks) process->breakpoints = std::make_shared<Breakpoints>();
   auto thread = std::make_unique<TracedThread>(*this, process, id);
   Demand(thread->FirstNative(SYS_mmap,
                              {vdso, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),

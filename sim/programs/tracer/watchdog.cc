@@ -19,27 +19,35 @@ void Watchdog::Watch(pid_t process, pid_t thread) {
   const std::lock_guard lock(mutex_);
   process_ = process;
   running_ = thread;
-  expired_ = false;
+  used_ = {};
   ++turns_;
 }
 
 bool Watchdog::Expired() {
   const std::lock_guard lock(mutex_);
-  return expired_;
+  return used_ >= kLimit;
+}
+
+std::size_t Watchdog::StepsOfLook() {
+  constexpr std::chrono::microseconds kTimeForAStep{200};
+  const std::lock_guard lock(mutex_);
+  return used_.count() == 0 ? 0 : longest_spin_ + static_cast<std::size_t>(used_ / kTimeForAStep);
 }
 
 void Watchdog::Patrol() {
+  constexpr std::chrono::milliseconds kPeriod{4};
+  constexpr int kGrowth = 3;
   std::unique_lock lock(mutex_);
   std::uint64_t turn = 0;
   std::chrono::nanoseconds used_before{};
-  while (!ending_.wait_for(lock, std::chrono::milliseconds(200), [this] { return ends_; })) {
+  while (!ending_.wait_for(lock, kPeriod, [this] { return ends_; })) {
     clockid_t clock{};
     timespec time{};
     if (process_ == 0 || clock_getcpuclockid(process_, &clock) != 0 || clock_gettime(clock, &time) != 0) continue;
     const auto used = std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
     if (std::exchange(turn, turns_) != turns_) used_before = used;
-    if (used - used_before < kLimit) continue;
-    expired_ = true;
+    if (used - used_before < std::clamp<std::chrono::nanoseconds>(kGrowth * used_, kPeriod, kLimit)) continue;
+    used_ = used - used_before;
     tgkill(process_, running_, SIGSTOP);
   }
 }

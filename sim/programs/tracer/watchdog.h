@@ -1,10 +1,12 @@
 // Watchdog: stops a thread that computes for too long without a system call.
 //
-// Real time may end a run, but must never change its course. So the thread is not preempted: its run is unsupported.
+// Real time may end a run, but must never change its course. So the thread is not preempted. The tracer looks whether
+// it spins (spins.cc), ever more seldom and ever more closely. At the limit, its run is unsupported.
 #pragma once
 
 #include <sys/types.h>
 
+#include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
@@ -20,10 +22,14 @@ class Watchdog {
   Watchdog() : thread_(&Watchdog::Patrol, this) {}
   ~Watchdog();
 
-  // This real thread runs from now on. It gets SIGSTOP when it reaches the limit.
+  // This real thread runs from now on. It gets SIGSTOP for each look, and at the limit.
   void Watch(pid_t process, pid_t thread);
   void Release() { Watch(0, 0); }
   bool Expired();
+  // The single steps that the present look may take. They cost a small part of the time that the thread has used.
+  std::size_t StepsOfLook();
+  // A program that has spun once will probably do so again.
+  void NoteSpin(std::size_t steps) { longest_spin_ = std::max(longest_spin_, steps); }
 
  private:
   void Patrol();
@@ -31,7 +37,8 @@ class Watchdog {
   std::mutex mutex_;
   std::condition_variable ending_;
   bool ends_ = false;
-  bool expired_ = false;
+  std::chrono::nanoseconds used_{};  // at the last signal of this turn
+  std::size_t longest_spin_ = 0;
   pid_t process_ = 0;  // 0: none runs
   pid_t running_ = 0;
   std::uint64_t turns_ = 0;
