@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "absl/status/status.h"
+#include "sim/assertion_counts.h"
 #include "tools/experiments/experiment.h"
 #include "tools/options.h"
 
@@ -33,6 +34,9 @@ int PrintPictureError(const absl::Status& status);
 
 // The contents of a pack may be private, so even a quiet command lists them. With JSON, that goes to standard error.
 void PrintPack(const std::string& contents, const OutputOptions& output);
+
+// For --require-assertions. Returns the exit code, and prints a note unless that is 0.
+int RequireAssertions(const sim::AssertionCounts& counts);
 
 // These print on standard error.
 void PrintNote(const std::string& text);

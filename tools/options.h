@@ -100,6 +100,7 @@ struct FuzzOptions {
   bool default_runs = false;          // `runs` was not typed, so programs get fewer
   bool default_shrink_events = true;  // `shrink_events` was not typed, so large runs get more
   bool packs = false;                 // each finding of programs also gets a pack
+  bool requires_assertions = false;
 };
 
 // One run of a scenario, and a question about it.
@@ -130,6 +131,7 @@ struct MergeOptions {
   std::string baseline{};               // a corpus whose causes are no failure; empty: none
   std::string sightings{};              // a file of earlier campaigns, to which this one is added; empty: none
   std::string view{};                   // a page; empty: none
+  bool requires_assertions = false;
 };
 
 struct CheckOptions {
@@ -173,7 +175,8 @@ int RunCommandLine(int argc, char** argv);
 // result is `Done`.
 Invocation ParseArguments(int argc, char** argv);
 
-// The command that repeats this run, with `seeds` such as "--seed 7".
+// The command that repeats this run, with `seeds` such as "--seed 7". Further options belong there too, since a test's
+// command comes last.
 std::string CommandLine(const RunOptions& options, const std::string& seeds);
 
 // The command that repeats this campaign.

@@ -18,6 +18,7 @@
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/set.h"
+#include "scenarios/format/test_command.h"
 #include "scenarios/format/tiers.h"
 #include "scenarios/format/variants.h"
 #include "scenarios/program_name.h"
@@ -547,6 +548,7 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
 
 absl::StatusOr<LoadedScenario> LoadScenario(const std::string& name, std::span<const std::string> sets,
                                             const CheckNames& check, bool own_input) {
+  if (IsTestCommand(name)) return LoadTestCommand(name, sets, check);
   const auto [scenario, variant] = SplitVariant(name);
   if (!LooksLikePath(scenario)) {
     const EmbeddedFile* shipped = Shipped(scenario);

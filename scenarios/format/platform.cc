@@ -52,7 +52,7 @@ class Installation {
       return reader.Problem(FieldReader::Element(field + ".needs", i), "no such file: " + path.string() + Advice());
     }
     if (scenario_.origin.built_in || scenario_.plan.windows) return;  // it has run before
-    if (program_.command().empty()) return;
+    if (!machine_.working_folder.empty()) return;
     for (const std::string& word : machine_.command) {
       const std::string path = word.substr(word.find('=') + 1);
       if (!IsInputBeside(path)) continue;
@@ -134,9 +134,16 @@ std::string KernelRelease() {
 }
 
 // It is the same in every checkout.
-std::string HashOfConfiguration(const Scenario& scenario, const std::string& checkout) {
+std::string HashOfConfiguration(const LoadedScenario& loaded, const std::string& checkout) {
+  const Scenario& scenario = loaded.proto;
   std::string text = PrintText(scenario.workload());
   for (const Program& program : scenario.cluster().programs()) text += PrintText(program);
+  for (const sim::programs::MachinePlan& machine : loaded.plan.programs->machines) {
+    if (!machine.root) continue;
+    const sim::programs::ImageSettings& image = machine.root->settings;
+    for (const auto& words : {image.command, image.environment, image.volumes, {image.working_folder}})
+      text += absl::StrJoin(words, "\n");
+  }
   if (!checkout.empty()) absl::StrReplaceAll({{checkout, ""}}, &text);
   return core::ToHex(core::FingerprintOf(text));
 }
@@ -176,6 +183,7 @@ absl::Status CheckInstalled(const LoadedScenario& scenario) {
 std::vector<std::string> InputsOfPrograms(const LoadedScenario& scenario) {
   std::vector<std::string> inputs = scenario.copied;
   if (!scenario.plan.programs) return inputs;
+  if (scenario.origin.pack) return {scenario.origin.pack->path};
   inputs.insert(inputs.end(), scenario.plan.programs->root_paths.begin(), scenario.plan.programs->root_paths.end());
   for (const sim::programs::MachinePlan& machine : scenario.plan.programs->machines) {
     for (const std::string& word : machine.command) {
@@ -213,7 +221,7 @@ Platform PlatformOf(const LoadedScenario& scenario, const sim::Report& report) {
   Platform platform = PlatformOf(scenario.plan, report);
   if (scenario.origin.pack) {
     platform.set_pack(scenario.origin.pack->path);
-    platform.set_configuration(HashOfConfiguration(scenario.proto, ""));
+    platform.set_configuration(HashOfConfiguration(scenario, ""));
     return platform;
   }
   std::error_code ignored;
@@ -232,7 +240,7 @@ Platform PlatformOf(const LoadedScenario& scenario, const sim::Report& report) {
   const std::string text = PrintText(scenario.proto);
   if (!platform.scenario_folder().empty() || text.find(checkout + "/") != std::string::npos)
     platform.set_checkout(checkout);
-  platform.set_configuration(HashOfConfiguration(scenario.proto, platform.checkout()));
+  platform.set_configuration(HashOfConfiguration(scenario, platform.checkout()));
   return platform;
 }
 

@@ -60,6 +60,11 @@ class MachineReader {
     if (!program.command().empty() || (!viewpoint_.root && !wrong_.contains(field + ".root")))
       machines_.back().command = ReadCommand(field + ".command", program.command());
     if (viewpoint_.root) AddDefaultsOfImage(field, viewpoint_.root->settings, program.command().empty());
+    if (!program.working_folder().empty()) {
+      const std::string folder = ExpandString(field + ".working_folder", program.working_folder());
+      machines_.back().working_folder = std::filesystem::path(sim::programs::kNodeFolder) / folder;
+    }
+    machines_.back().is_test = program.is_test();
     if (viewpoint_.node < viewpoint_.members) AddOperator(field, program);
     ++viewpoint_.node;
   }
@@ -269,7 +274,7 @@ bool UsesScenarioFolder(const ProgramsPlan& plan) {
     texts.insert(texts.end(), commands.begin(), commands.end());
   };
   for (const MachinePlan& machine : plan.machines) {
-    add({machine.command, machine.environment});
+    add({machine.command, machine.environment, {machine.working_folder}});
     if (std::ranges::any_of(machine.files, [](const auto& file) { return MentionsScenarioFolder(file.second); }))
       return true;
   }

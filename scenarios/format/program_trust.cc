@@ -226,7 +226,9 @@ absl::StatusOr<bool> ReplaceCopies(Scenario& scenario, const std::string& name, 
   for (const ProgramBlock& block : BlocksOf(scenario)) {
     for (Program::File& file : *block.program->mutable_files()) {
       const std::string source = file.was_from() + file.was_template();
-      if (!is_meant(source) && !is_meant(file.path())) continue;
+      if (!is_meant(source) && !is_meant(file.path()) &&
+          std::filesystem::path(sim::programs::kNodeFolder) / file.path() != name)
+        continue;
       const bool is_verbatim = !file.was_from().empty();
       const absl::StatusOr<std::string> contents = (is_verbatim ? ReadFile : ReadTextFile)(path, kMostBytesOfCopy);
       if (!contents.ok()) return contents.status();

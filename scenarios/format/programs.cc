@@ -38,6 +38,7 @@ constexpr std::array kTopologies{"grid", "line", "total", "tree", "tree2", "tree
 
 std::uint32_t NodesOfProgram(const faultline::scenarios::Cluster& cluster, const Program& program) {
   const std::uint32_t nodes = cluster.programs_size() == 1 && cluster.nodes() > 0 ? cluster.nodes() : program.nodes();
+  if (nodes == 0 && program.is_test()) return 1;
   return nodes == 0 ? kDefaultProgramNodes : std::min(nodes, kMostMachines);
 }
 
@@ -91,9 +92,11 @@ void ReadThreads(const faultline::scenarios::Cluster& cluster, FieldReader& read
   reader.Read("cluster.threads.preempt", cluster.threads().preempt(), ParseRatio, threads.preempt);
   reader.Read("cluster.threads.stall", cluster.threads().stall(), ParseRatio, threads.stall);
   reader.Read("cluster.threads.stall_time", cluster.threads().stall_time(), core::ParseBetween, threads.stall_time);
+  reader.Read("cluster.threads.stall_at_locks", cluster.threads().stall_at_locks(), ParseRatio, threads.stall_at_locks);
   if (threads.preempt == sim::Ratio{})
     reader.Problem("cluster.threads.preempt", "want more than 0%, or a thread that polls would starve the others");
-  if (threads.stall_time.max > std::chrono::seconds(1)) reader.Problem("cluster.threads.stall_time", "want at most 1s");
+  if (threads.stall_time.max > sim::programs::Stall::kLongest)
+    reader.Problem("cluster.threads.stall_time", "want at most 1s");
   for (sim::programs::MachinePlan& machine : to.machines) {
     if (machine.node < MembersOf(cluster)) machine.threads = threads;
   }
@@ -282,6 +285,24 @@ std::vector<std::string> NodesOfTargets(const std::vector<std::string>& targets,
   return expanded;
 }
 
+// Its storm is its limit of time.
+void ReadLoneTest(const Scenario& scenario, FieldReader& reader, sim::Plan& plan, ProgramsPlan& to) {
+  constexpr core::Duration kDefaultLimit = std::chrono::minutes(10);
+  if (scenario.workload().client().is_test() || scenario.workload().test().is_test())
+    reader.Problem("workload", "only a program of the cluster has `is_test`");
+  if (std::ranges::none_of(scenario.cluster().programs(), &Program::is_test)) return;
+  const Program& test = scenario.cluster().programs(0);
+  if (plan.nodes != 1 || scenario.workload().ByteSizeLong() > 0 || scenario.has_traces() ||
+      !scenario.faults().empty() || HasSetUp(test) || !test.operations().empty()) {
+    reader.Problem("cluster.programs",
+                   "with `is_test`, want one node, and no workload, faults, traces, set-up or operations; "
+                   "a test of servers belongs in workload.test");
+  }
+  if (scenario.run().duration().empty()) plan.storm = kDefaultLimit;
+  plan.settles_until_done = false;
+  to.settles_until_served = true;
+}
+
 void CheckTracesOfPrograms(const Scenario& scenario, FieldReader& reader) {
   if (scenario.traces().tiers_size() > 0)
     reader.Problem("traces.tiers[0]", "a scenario has programs or tiers, not both");
@@ -353,6 +374,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   plan->has_test = scenario.workload().has_test();
   if (scenario.workload().has_client() || plan->has_test || !plan->maelstrom.empty() || has_services)
     plan->settles_until_served = std::exchange(to.plan.settles_until_done, false);
+  ReadLoneTest(scenario, reader, to.plan, *plan);
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
 

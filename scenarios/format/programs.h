@@ -11,6 +11,10 @@ namespace scenarios {
 
 inline bool HasPrograms(const Scenario& scenario) { return scenario.cluster().programs_size() > 0; }
 
+inline bool IsLoneTest(const Scenario& scenario) {
+  return HasPrograms(scenario) && scenario.cluster().programs(0).is_test();
+}
+
 // Its `name`, or else the name of its command.
 std::string NameOfProgram(const faultline::scenarios::Program& program);
 

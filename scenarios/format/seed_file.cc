@@ -14,6 +14,7 @@
 #include "scenarios/format/platform.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/seed_summary.h"
+#include "scenarios/format/stall_list.h"
 #include "scenarios/program_name.h"
 #include "scenarios/roots/replacement.h"
 #include "sim/programs/plan.h"
@@ -328,6 +329,8 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   Write(ExpectedOf(report), *file.mutable_expected());
   if (!report.programs) return file;
   *file.mutable_platform() = PlatformOf(scenario, report);
+  if (const auto& listed = plan.programs->machines.front().threads.listed; listed && listed->seed == report.seed)
+    *file.mutable_stalls() = StoredStalls(*listed);
   // A replay would take a swarm's idle, late or skipped faults for typed ones, and call the run inconclusive.
   const bool must_all_count =
       plan.programs->has_test ||
@@ -451,6 +454,12 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
   if (plan.programs) others += plan.workload.clients + 2;  // also a test, and a node that faultline plays
   for (int i = 0; i < proto.windows_size(); ++i) {
     reader.Read(proto.windows(i), "windows[" + std::to_string(i) + "]", plan.nodes, others, windows.emplace_back());
+  }
+  if (proto.has_stalls()) {
+    const absl::StatusOr<sim::programs::StallList> list =
+        plan.programs ? ParseStalls(proto.stalls()) : absl::InvalidArgumentError("only programs have threads");
+    if (list.ok()) sim::programs::ListStalls(std::make_shared<sim::programs::StallList>(*list), plan);
+    if (!list.ok()) reader.Problem("stalls", std::string(list.status().message()));
   }
   if (proto.has_requests()) {
     reader.Read(proto.requests(), plan, plan.workload.sent.emplace());

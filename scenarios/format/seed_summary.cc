@@ -6,6 +6,7 @@
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
+#include "scenarios/format/stall_list.h"
 #include "scenarios/format/text.h"
 
 namespace scenarios {
@@ -54,6 +55,7 @@ std::string SummaryOf(const faultline::scenarios::SeedFile& file) {
     add("fault     ", SummaryOfWindow(file.windows(i)));
   if (file.windows_size() > kMostFaults)
     add("          ", absl::StrCat("and ", file.windows_size() - kMostFaults, " more"));
+  for (const std::string& line : StallLines(file)) add("threads   ", line);
   add("load      ", SummaryOfLoad(file));
   if (file.rate().runs() > 0) add("rate      ", RateText(file.rate()));
   return text + "\n";

@@ -64,6 +64,26 @@ void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
   if (threads.stall().empty()) threads.set_stall(stall);
 }
 
+// Both kinds cut the answered requests, and stops at locks double the cost of a run. So few runs of servers have them.
+void DrawRareStalls(Stream draw, faultline::scenarios::Threads& threads) {
+  const bool are_long = draw.Chance(25), are_at_locks = draw.Chance(8);
+  if (are_long && threads.stall() == "2%" && threads.stall_time().empty()) threads.set_stall_time("1ms..200ms");
+  if (are_at_locks && threads.stall_at_locks().empty()) threads.set_stall_at_locks("1%");
+}
+
+// Short stalls find races, and long ones find tight timeouts. Few of them leave the rest of a run as usual.
+void DrawThreadsOfTest(Stream draw, faultline::scenarios::Threads& threads) {
+  const char* const preempt = draw.OneOf(std::array{"", "1%", "50%"});
+  const char* const stall = draw.OneOf(std::array{"", "", "2%", "20%"});
+  const char* const at_locks = draw.OneOf(std::array{"", "1%", "3%", "10%", "10%", "30%", "30%", "60%"});
+  const char* const time = draw.OneOf(
+      std::array{"20us..1ms", "100us..5ms", "100us..5ms", "1ms..20ms", "1ms..20ms", "1ms..100ms", "10ms..500ms"});
+  if (threads.preempt().empty()) threads.set_preempt(preempt);
+  if (threads.stall().empty()) threads.set_stall(stall);
+  if (threads.stall_at_locks().empty()) threads.set_stall_at_locks(at_locks);
+  if (threads.stall_time().empty()) threads.set_stall_time(time);
+}
+
 // No file system that servers use is as harsh as `posix`, so a scenario has to ask for that.
 void DrawKernel(Stream draw, faultline::scenarios::Kernel& kernel) {
   const char* const file_system = draw.OneOf(std::array{"", "xfs"});
@@ -166,9 +186,16 @@ core::Duration DrawStormLength(Stream draw, core::Between lengths, Scenario& sce
 Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
   core::Seeded chooser(seed);
   faultline::scenarios::Cluster& cluster = *scenario.mutable_cluster();
+  if (IsLoneTest(scenario)) {
+    DrawVariables(chooser, *cluster.mutable_programs(0));
+    DrawThreadsOfTest(Stream(chooser, "threads"), *cluster.mutable_threads());
+    scenario.clear_swarm();
+    return scenario;
+  }
   DrawMembers(chooser, cluster);
   DrawProgramHardware(Stream(chooser, "hardware"), cluster);
   DrawThreads(Stream(chooser, "threads"), *cluster.mutable_threads());
+  DrawRareStalls(Stream(chooser, "rare stalls"), *cluster.mutable_threads());
   DrawKernel(Stream(chooser, "kernel"), *cluster.mutable_kernel());
   if (scenario.workload().has_test()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_test());
   if (scenario.workload().has_client()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_client());

@@ -63,6 +63,8 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/experiments/confirmation.cc": "it compares the logs of two runs of programs",
     "tools/experiments/experiment.cc": "a swarm of programs draws no changes of members or transfers to report",
     "tools/experiments/hints.cc": "control runs of programs would take too long",
+    "tools/experiments/input_changes.cc": "only programs read real files",
+    "tools/experiments/packing.cc": "only programs need a pack",
     "tools/experiments/recurrence.cc": "programs spend their time on calls and starts, not on events",
     "tools/experiments/validation.cc": "programs need no workload.model, and have a backend in place of tiers",
     "tools/fuzzing/fuzz.cc": "violations by programs are confirmed and counted by symptom, and get no ablation",

@@ -10,3 +10,4 @@ foreach(source ${GUESTS})
   target_link_libraries(guest_${name} PRIVATE faultline_options Threads::Threads)
   add_dependencies(programs_test guest_${name})
 endforeach()
+target_compile_options(guest_races PRIVATE -g)  # stories name its lines

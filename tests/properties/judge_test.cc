@@ -232,19 +232,33 @@ TEST(TypedScenarios, SetEveryField) {
   std::set<std::string> of_programs;
   AddFields(*faultline::scenarios::Program::descriptor(), of_programs);
   for (const std::string& field : of_programs) unset.erase(field);
-  for (const std::string set : {"cluster.programs[0].command=sh", "workload.client.command=sh",
-                                "workload.served_by=sh",          "workload.consistency=none",
-                                "workload.maelstrom=echo",        "run.max_calls=1",
-                                "workload.value_size=1",          "cluster.threads.preempt=1%",
-                                "cluster.threads.stall=1%",       "cluster.threads.stall_time=1ms",
-                                "workload.test.command=sh",       "run.first_start=true",
-                                "cluster.kernel.file_system=xfs", "cluster.kernel.listing=sorted",
-                                "cluster.kernel.tcp_splits=1%",   "cluster.kernel.disk_size_mib=1",
-                                "cluster.kernel.mapped_files=1",  "cluster.kernel.addresses=private",
-                                "workload.topology=line",         "expect.max_messages_per_operation=1",
-                                "expect.max_median_spread=1s",    "expect.max_spread=1s",
-                                "cluster.kernel.date=2027-01-01", "workload.urls[0]=http://shop/",
-                                "traces.exempt[0]=shop",          "traces.backend.aliases[0]=jaeger"}) {
+  for (const std::string set : {"cluster.programs[0].command=sh",
+                                "workload.client.command=sh",
+                                "workload.served_by=sh",
+                                "workload.consistency=none",
+                                "workload.maelstrom=echo",
+                                "run.max_calls=1",
+                                "workload.value_size=1",
+                                "cluster.threads.preempt=1%",
+                                "cluster.threads.stall=1%",
+                                "cluster.threads.stall_time=1ms",
+                                "workload.test.command=sh",
+                                "run.first_start=true",
+                                "cluster.kernel.file_system=xfs",
+                                "cluster.kernel.listing=sorted",
+                                "cluster.kernel.tcp_splits=1%",
+                                "cluster.kernel.disk_size_mib=1",
+                                "cluster.kernel.mapped_files=1",
+                                "cluster.kernel.addresses=private",
+                                "workload.topology=line",
+                                "expect.max_messages_per_operation=1",
+                                "expect.max_median_spread=1s",
+                                "expect.max_spread=1s",
+                                "cluster.kernel.date=2027-01-01",
+                                "workload.urls[0]=http://shop/",
+                                "traces.exempt[0]=shop",
+                                "traces.backend.aliases[0]=jaeger",
+                                "cluster.threads.stall_at_locks=1%"}) {
     EXPECT_FALSE(scenarios::LoadScenario("consistency", {&set, 1}).ok()) << set;
     ASSERT_TRUE(scenarios::Set(set, base, where).ok());
   }

@@ -175,12 +175,13 @@ absl::Status Retype(const Command& other, bool (*wanted)(const std::string&), st
 bool IsSharedByShards(const std::string& argument) {
   return !absl::StrContains(
       " --jobs --shard --corpus --max-violations --keep-going --violations-exit --junit --format --quiet --verbose "
-      "--color --progress ",
+      "--color --progress --require-assertions ",
       " " + argument + " ");
 }
 
 bool IsChoiceOfMerge(const std::string& argument) {
-  return argument == "--canary" || argument == "--baseline" || argument == "--sightings";
+  return argument == "--canary" || argument == "--baseline" || argument == "--sightings" ||
+         argument == "--require-assertions";
 }
 
 // Slurm's nodes share our files, but our folder need not be on their PATH.

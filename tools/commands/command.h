@@ -88,6 +88,8 @@ class Command {
   void AddSeeds(std::optional<SeedRange>& seeds, std::string help_of_range = "run the seeds A..B, both included");
   void AddJobs(std::uint32_t& jobs);
   void AddSets(std::vector<std::string>& sets);
+  // A test's command may follow "--". `take` gets the name of its scenario, and returns false if it has one already.
+  void TakesTest(std::function<bool(const std::string&)> take) { take_test_ = std::move(take); }
   // For every command that can run a scenario.
   Argument& AddAllowPrograms();
   // Without a help of its own, --verbose has no effect and is not shown.
@@ -100,6 +102,7 @@ class Command {
   // For the parser.
   [[nodiscard]] const std::deque<Argument>& arguments() const { return arguments_; }
   [[nodiscard]] const std::string& footer() const { return footer_; }
+  [[nodiscard]] const auto& take_test() const { return take_test_; }
   [[nodiscard]] absl::Status Complete() const;
   [[nodiscard]] int Run() const { return run_(); }
   // The options, if `Invocation` has an alternative for them. Otherwise it runs the command.
@@ -113,6 +116,7 @@ class Command {
   std::string footer_;
   std::vector<std::shared_ptr<void>> variables_;
   std::vector<std::function<absl::Status()>> steps_;
+  std::function<bool(const std::string&)> take_test_;
   std::function<int()> run_;
   std::function<Invocation()> invocation_;
 };

@@ -1,4 +1,7 @@
 // Parses the command line with CLI11, by the descriptions of the registered commands (command.h).
+#include <unistd.h>
+
+#include <algorithm>
 #include <cstdio>
 #include <filesystem>
 #include <map>
@@ -9,6 +12,8 @@
 #include "absl/strings/str_replace.h"
 #include "protocols/core/nearest.h"
 #include "scenarios/embedded.h"
+#include "scenarios/format/kind.h"
+#include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 #include "tools/commands/command.h"
 #include "tools/commands/pages.h"
@@ -50,6 +55,7 @@ std::string HelpOf(const CLI::App* command, const std::string& name, CLI::AppFor
   }
   const std::vector<const CLI::App*> commands = command->get_subcommands({});
   for (const CLI::App* one : commands) add_row(one->get_group(), one->get_name(), one->get_description());
+  if (command->get_footer().find(" -- ") != std::string::npos) help += " [-- TEST...]";
   help += commands.empty() ? "\n" : " [COMMAND]\n";
   for (const auto& [heading, rows] : groups) {
     if (!rows.empty()) help.append("\n").append(heading).append(":\n").append(rows);
@@ -198,6 +204,24 @@ std::optional<std::string> UnknownCommand(const CLI::App& root, int argc, char**
   return "unknown command \"" + scenarios::Printable(word) + "\"" + core::DidYouMean(word, names);
 }
 
+// "--" may also stand before a scenario, as before any other argument.
+bool NamesScenario(const std::string& word) {
+  const std::string name = word.substr(0, word.rfind(':'));
+  return word == "all" || name.ends_with(".txtpb") || std::ranges::count(ShippedScenarios(), name) > 0 ||
+         (scenarios::KindOfFile(name) == scenarios::FileKind::kScenario && ::access(name.c_str(), X_OK) != 0);
+}
+
+// Removes a test's command from the words. Returns the name of its scenario, or "".
+std::string TakeTestCommand(int& argc, char** argv) {
+  char** const end = argv + argc;
+  char** const dashes = std::find(argv, end, std::string_view("--"));
+  if (end - dashes < 2 || NamesScenario(dashes[1])) return "";
+  std::vector<std::string> words(dashes, end);
+  std::ranges::transform(words, words.begin(), ShellQuoted);
+  argc = static_cast<int>(dashes - argv);
+  return absl::StrJoin(words, " ");
+}
+
 // Returns the result of `execute` for the chosen command, or `Done` if help or an error was printed instead.
 Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)) {
   if (argc > 0 && std::filesystem::path(argv[0]).filename() != "faultline") {
@@ -234,6 +258,8 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
     argv = words.data();
   }
   if (const auto unknown = UnknownCommand(root, argc, argv)) return Done{Complain(*unknown, "")};
+  const bool takes_test = argc > 1 && commands.contains(argv[1]) && commands[argv[1]].take_test();
+  const std::string test = takes_test ? TakeTestCommand(argc, argv) : "";
   try {
     root.parse(argc, argv);
   } catch (const CLI::Success& help) {
@@ -248,6 +274,11 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   const std::string& name = root.get_subcommands().front()->get_name();
   const auto chosen = commands.find(name);
   if (chosen == commands.end()) return Done{PrintPage(root, name, shell)};
+  if (!test.empty()) {
+    if (!chosen->second.take_test()(test))
+      return Done{Complain("want a scenario or a command after --, not both", name + " ")};
+    scenarios::AllowPrograms(true);  // the user has typed it
+  }
   const absl::Status complete = chosen->second.Complete();
   if (!complete.ok()) return Done{Complain(std::string(complete.message()), name + " ")};
   if (internal::has_unoptimised_protocol && (name == "fuzz" || name == "run" || name == "shrink"))

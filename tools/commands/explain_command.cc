@@ -31,6 +31,7 @@ std::string SettingsLine(const scenarios::SeedFile& file) {
 std::string Matters(const ExplainOptions& options, const Explanation& explanation) {
   const absl::StatusOr<scenarios::SeedFile> file = scenarios::ReadSeedFile(options.file);
   if (!file.ok()) return "";
+  if (file->has_stalls() && !options.odds_of_programs) return "matters\n" + CauseText(*file, {});
   if (options.odds == 0) return SettingsLine(*file);
   const scenarios::SeedFileSize size = scenarios::SizeOf(*file);
   constexpr std::size_t kMostParts = 12;

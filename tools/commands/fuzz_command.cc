@@ -10,6 +10,9 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/platform.h"
+#include "scenarios/format/programs.h"
+#include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
@@ -25,6 +28,7 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
+#include "tools/views/assertion_report.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_text.h"
@@ -61,7 +65,7 @@ absl::StatusOr<FuzzTarget> MakeTarget(const std::string& scenario, const std::st
   if (!variant.empty() && loaded.plan.faults.empty() && !loaded.proto.has_swarm())
     experiment->notes.push_back({"faults", "there are none; add `swarm {}` to let each seed draw them"});
   const std::string name = experiment->protocol->name;
-  return FuzzTarget{scenario, name, *std::move(experiment)};
+  return FuzzTarget{scenarios::IsTestCommand(scenario) ? loaded.origin.name : scenario, name, *std::move(experiment)};
 }
 
 // Adds each shipped scenario on each of the protocols that can run it.
@@ -159,6 +163,20 @@ std::optional<Untried> UntriedByAll(const FuzzPlan& plan) {
   return all;
 }
 
+// It also covers the files that the scenarios' commands name. Empty: it is unknown.
+std::string FingerprintOfBuild(const FuzzPlan& plan) {
+  std::set<std::string> files;
+  for (const FuzzTarget& target : plan.targets) {
+    for (const std::string& path : scenarios::InputsOfPrograms(target.experiment.scenario)) {
+      if (std::error_code ignored; std::filesystem::is_regular_file(path, ignored)) files.insert(path);
+    }
+  }
+  std::string hashes = OwnFingerprint();
+  if (hashes.empty() || files.empty()) return hashes;
+  for (const std::string& path : files) hashes += scenarios::HashOfFile(path);
+  return core::ToHex(core::FingerprintOf(hashes));
+}
+
 class FuzzSession {
  public:
   FuzzSession(const FuzzOptions& options, FuzzPlan plan, Corpus corpus)
@@ -213,7 +231,11 @@ class FuzzSession {
 absl::Status FuzzSession::Resume() {
   absl::StatusOr<FuzzResults> before = corpus_.ReadResults(plan_.Name());
   if (!before.ok()) return before.status();
-  const std::string program = OwnFingerprint();
+  const std::string program = FingerprintOfBuild(plan_);
+  // A test is typed again after an edit, which may be in any file.
+  if (!before->shares.empty() && !before->shares.front().unfinished &&
+      scenarios::IsLoneTest(plan_.targets.front().experiment.scenario.proto))
+    before = FuzzResults();
   const bool begun = !before->shares.empty();
   const std::uint64_t runs_of_it = before->runs;
   const bool ours = begun && !program.empty() && before->program == program;
@@ -390,8 +412,9 @@ int FuzzSession::Run() {
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
   const std::string unchecked = NeverChecked();
   if (!unchecked.empty()) PrintNote("inconclusive: no run checked " + unchecked + " (expect.holds)");
-  const int at_least =
-      Worse(unchecked.empty() ? kAsExpected : kInconclusive, options_.packs ? PackFindings() : kAsExpected);
+  int at_least = unchecked.empty() ? kAsExpected : kInconclusive;
+  if (options_.packs) at_least = Worse(at_least, PackFindings());
+  if (options_.requires_assertions) at_least = Worse(at_least, RequireAssertions(results_.assertions));
   const int code = Conclude(Worse(CodeOf(results_), at_least));
   return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), at_least) : code;
 }
@@ -454,6 +477,7 @@ std::vector<TestCase> FuzzSession::TestCases() const {
     if (monitor == kOfCompleteness) AddSpanTotals(results_.spans, nullptr, test);
     cases.push_back(std::move(test));
   }
+  AddAssertionCases(results_.assertions, options_.requires_assertions, cases);
   AddUnsupported("fuzz", results_.unsupported, cases);
   if (results_.missed > 0)
     cases.push_back({"fuzz", "expected violation", "missed in " + std::to_string(results_.missed) + " runs", "", ""});
@@ -535,6 +559,7 @@ void DescribeFuzz(Command& command) {
   command.Add("SCENARIO", options.scenarios,
               "files, or names from `faultline list scenarios` (default: swarm); all: every shipped scenario "
               "without programs, on every correct protocol that can run it");
+  command.TakesTest([&options](const std::string& name) { return std::exchange(options.scenarios, {name}).empty(); });
   command.Add("--protocol NAME", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
   auto& explore = command.Variable<bool>();
@@ -576,6 +601,8 @@ void DescribeFuzz(Command& command) {
       .Excludes({"--shrink-events"});
   command.Add("--pack", options.packs,
               "also pack each finding of programs with all that they read, for another machine");
+  command.Add("--require-assertions", options.requires_assertions,
+              "exit with 2 unless some run has satisfied each assertion of the programs");
   command.Add("--junit FILE", options.junit, "write the verdicts as JUnit XML");
   command.AddOutput(options.output, "also print the coverage and its gaps, and the scenarios that `all` leaves out");
   command.Then([&] {
@@ -599,6 +626,7 @@ void DescribeFuzz(Command& command) {
       "4 a repeated run gave another digest.\n"
       "Examples:\n"
       "  faultline fuzz --for 10m\n"
+      "  faultline fuzz --keep-going -- ./queue_test\n"
       "  faultline fuzz collectors.txtpb --explore\n"
       "  faultline fuzz all --seeds 1..1000 --keep-going\n"
       "  faultline fuzz --protocol raft --runs 100000 --shard 3/16 --corpus shard-3 --keep-going");
@@ -609,7 +637,10 @@ REGISTER_COMMAND(40, "fuzz", "Search many generated runs for violations, then sh
 
 std::string CommandLine(const FuzzOptions& options) {
   std::string line = Suggest("fuzz");
-  for (const std::string& scenario : options.scenarios) line += " " + ShellQuoted(scenario);
+  std::string test;
+  for (const std::string& scenario : options.scenarios) {
+    scenarios::IsTestCommand(scenario) ? test = " " + scenario : line += " " + ShellQuoted(scenario);
+  }
   for (const std::string& protocol : options.protocols) line += " --protocol " + ShellQuoted(protocol);
   for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
   if (options.runs) line += " --runs " + std::to_string(*options.runs);
@@ -619,15 +650,16 @@ std::string CommandLine(const FuzzOptions& options) {
   line += " --corpus " + ShellQuoted(options.corpus);
   if (options.max_causes != 1)
     line += options.max_causes == 0 ? " --keep-going" : " --max-violations " + std::to_string(options.max_causes);
+  if (options.requires_assertions) line += " --require-assertions";
   if (options.packs) line += " --pack";
   if (!options.violations_fail) line += " --violations-exit 0";
   // These options must be repeated too: other values would make it a different campaign.
   const FuzzOptions usual;
   if (options.repeat_permille != usual.repeat_permille)
     line += " --recheck " + core::FormatPartsPerBillion(options.repeat_permille * kPermille);
-  if (options.shrink_events == 0) return line + " --no-shrink";
+  if (options.shrink_events == 0) return line + " --no-shrink" + test;
   if (!HasDefaultShrinking(options)) line += " --shrink-events " + std::to_string(options.shrink_events);
-  return line;
+  return line + test;
 }
 
 }  // namespace tools

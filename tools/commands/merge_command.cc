@@ -164,6 +164,7 @@ int CodeOfMerge(const std::vector<Review>& reviews, const MergeOptions& options,
   for (const Review& review : reviews) {
     const bool holes = HasHoles(review, options);
     if (holes && options.all_shards) return kInconclusive;
+    if (options.requires_assertions) code = Worse(code, RequireAssertions(review.results->assertions));
     code = Worse(code, review.failed ? kUnexpected : holes ? kInconclusive : CodeWithoutViolations(*review.results));
   }
   return code;
@@ -249,6 +250,8 @@ void DescribeMerge(Command& command) {
   command.Add("--baseline FOLDER", options.baseline, "a corpus from before a change: only other causes are failures");
   command.Add("--sightings FILE", options.sightings,
               "a file that records when each cause was seen; it is read and updated");
+  command.Add("--require-assertions", options.requires_assertions,
+              "exit with 2 unless some run has satisfied each assertion of the programs");
   command.Add("--view FILE", options.view, "write the causes, alarms and speed as one HTML page");
   command.AddAllowPrograms().help = "add this option to the replay commands of --view; merge runs no program";
   command.AddOutput(options.output, "also print the coverage and its gaps");

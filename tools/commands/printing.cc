@@ -8,6 +8,7 @@
 #include "tools/experiments/notes.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/views/assertion_report.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -43,6 +44,13 @@ void PrintPack(const std::string& contents, const OutputOptions& output) {
 }
 
 void PrintNote(const std::string& text) { std::fprintf(stderr, "note: %s\n", scenarios::Printable(text).c_str()); }
+
+int RequireAssertions(const sim::AssertionCounts& counts) {
+  const std::string unmet = UnmetAssertion(counts);
+  if (unmet.empty()) return kAsExpected;
+  PrintNote("inconclusive: " + unmet + " (--require-assertions)");
+  return kInconclusive;
+}
 
 void PrintLeftOut(const Experiment& experiment) {
   for (const std::string& file : experiment.left_out) PrintNote("left out: " + file);

@@ -17,6 +17,7 @@
 #include "scenarios/format/field_reader.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
+#include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
 #include "sim/programs/plan.h"
 #include "tools/commands.h"
@@ -38,6 +39,7 @@
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
 #include "tools/tallies/operation_totals.h"
+#include "tools/views/assertion_report.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/junit.h"
@@ -436,6 +438,7 @@ std::vector<TestCase> RunSession::TestCases() const {
     if (name == kOfCompleteness) AddSpanTotals(summary_.spans, &plan_, test);
     cases.push_back(std::move(test));
   }
+  if (summary_.violated == 0 || exit_code_ != kAsExpected) AddAssertionCases(summary_.assertions, false, cases);
   AddUnsupported(plan_.name, summary_.unsupported, cases);
   if (exit_code_ == kInconclusive)
     cases.push_back({plan_.name, "verdict", "", "inconclusive", summary_.why_unfinished});
@@ -453,7 +456,7 @@ void RunSession::PrintNextStep() {
   if (kept_ && kept_->violation) {
     const std::string file = plan_.name + "-" + std::to_string(kept_->seed) + ".seed";
     const std::string again = options_.save.empty()
-                                  ? CommandLine(options_, SeedWords(kept_->seed)) + " --save " + ShellQuoted(file)
+                                  ? CommandLine(options_, SeedWords(kept_->seed) + " --save " + ShellQuoted(file))
                                   : Suggest("replay") + " " + ShellQuoted(options_.save);
     const std::string debug = DebugCommand(options_.save.empty() ? file : options_.save, kept_->violation->event);
     return Print("replay        " + again + "\n" + (ways().has_handlers ? "debug         " + debug + "\n" : "") +
@@ -466,9 +469,9 @@ void RunSession::PrintNextStep() {
   }
   if (exit_code_ == kInconclusive && !many() && summary_.unfinished == 0) Print(NeverAnnounced(*kept_) + Hint());
   if (unexpected_ && options_.exports.logs.empty())
-    return Print("try           " + CommandLine(options_, SeedWords(unexpected_->seed)) + " --logs logs\n");
+    return Print("try           " + CommandLine(options_, SeedWords(unexpected_->seed) + " --logs logs") + "\n");
   if (exit_code_ != kAsExpected && !many() && !options_.output.verbose)
-    return Print("try           " + CommandLine(options_, SeedWords(seeds_.first)) + " --verbose\n");
+    return Print("try           " + CommandLine(options_, SeedWords(seeds_.first) + " --verbose") + "\n");
   const std::uint64_t count = many() ? std::min<std::uint64_t>(seeds_.last - seeds_.first, 999) + 1
                                      : experiment_.protocol->efforts.suggested_seeds;
   if (seeds_.last > UINT64_MAX - count) return;
@@ -480,7 +483,7 @@ std::string RunSession::Hint() const {
   const std::string& wanted = plan_.violates;
   if (kept_->violation) {
     if (wanted.empty() || !plan_.until.empty() || kept_->violation->monitor == wanted) return "";
-    return "go on         " + CommandLine(options_, SeedWords(kept_->seed)) + " --set run.until=" + wanted + "\n";
+    return "go on         " + CommandLine(options_, SeedWords(kept_->seed) + " --set run.until=" + wanted) + "\n";
   }
   const auto judged =
       std::find_if(kept_->monitors.begin(), kept_->monitors.end(),
@@ -494,9 +497,8 @@ std::string RunSession::Hint() const {
 }
 
 int RunSession::Interrupted(std::uint64_t finished) {
-  std::fprintf(
-      stderr, "interrupted after %llu runs; continue with\n  %s\n", static_cast<unsigned long long>(finished),
-      (CommandLine(options_, SeedWords(seeds_.first + finished, seeds_.last)) + OutputWords(options_)).c_str());
+  std::fprintf(stderr, "interrupted after %llu runs; continue with\n  %s\n", static_cast<unsigned long long>(finished),
+               CommandLine(options_, SeedWords(seeds_.first + finished, seeds_.last) + OutputWords(options_)).c_str());
   return exit_code_ == kNotDeterministic || exit_code_ == kInternalError ? exit_code_ : InterruptCode();
 }
 
@@ -533,6 +535,7 @@ namespace {
 void DescribeRun(Command& command) {
   RunOptions& options = command.Runs(&RunCommand);
   command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`");
+  command.TakesTest([&options](const std::string& name) { return std::exchange(options.scenario, name).empty(); });
   command.Add("--protocol NAME", options.protocol, "run it on this protocol; without SCENARIO, run the swarm");
   command.AddSeeds(options.seeds);
   command.AddJobs(options.jobs);
@@ -579,6 +582,7 @@ void DescribeRun(Command& command) {
       "With --margin the exit status is 0 if any invariant was checked, even if some broke.\n"
       "Examples:\n"
       "  faultline run flagship --seed 42\n"
+      "  faultline run --seed 7 -- ./queue_test\n"
       "  faultline run leader_crash --seeds 1..100 --set cluster.nodes=7 --save first.seed");
 }
 REGISTER_COMMAND(10, "run", "Run a scenario and check every invariant on every step", DescribeRun);
@@ -586,11 +590,12 @@ REGISTER_COMMAND(10, "run", "Run a scenario and check every invariant on every s
 }  // namespace
 
 std::string CommandLine(const RunOptions& options, const std::string& seeds) {
-  std::string line = Suggest("run") + " " + ShellQuoted(options.scenario);
+  const bool is_test = scenarios::IsTestCommand(options.scenario);
+  std::string line = is_test ? ProgramName() + " run" : Suggest("run") + " " + ShellQuoted(options.scenario);
   if (!options.protocol.empty()) line += " --protocol " + ShellQuoted(options.protocol);
   for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
   if (!options.traces.empty()) line += " --traces " + ShellQuoted(options.traces);
-  return line + " " + seeds;
+  return line + " " + seeds + (is_test ? " " + options.scenario : "");
 }
 
 }  // namespace tools

@@ -176,6 +176,9 @@ class ProgramReader : LineReader {
 
   void ReadAct(Lane lane, const acts::Logs& act) { Add(Kind::kLog, {lane}, programs::WordsOf(act)).log = act.line; }
   void ReadAct(Lane lane, const acts::Other& act) { Add(Kind::kOther, {lane}, act.text); }
+  void ReadAct(Lane lane, const acts::Stalls& act) {
+    Add(Kind::kOther, {lane}, programs::WordsOf(act)).detail = Detail::kStall;
+  }
   void ReadAct(Lane lane, const acts::Operates& act) {
     Line& line = Add(act.is_step ? Kind::kLog : Kind::kOther, {lane}, programs::WordsOf(act));
     if (act.is_step) line.log = programs::WordsOf(act);

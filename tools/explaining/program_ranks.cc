@@ -16,6 +16,7 @@ using programs::IsIndented;
 constexpr Scores kProof{100, 4};        // the requests that show the violation
 constexpr Scores kLastEvent{100, 25};   // a failure or an announcement at the violation
 constexpr Scores kFaults{96, 12};       // and the ends of processes
+constexpr Scores kStalls{97, 2};        // that remain after shrinking
 constexpr Scores kLostProof{94, 16};    // lost writes during the proof, with their unfinished syncs
 constexpr Scores kLosses{92, 16};       // in power failures
 constexpr Scores kLastWords{95, 55};    // of a process that fails
@@ -52,6 +53,7 @@ class ProgramRanker : Ranking {
     FindFailure();
     RankRequests();
     RankFaults();
+    Ranking::Award(Latest([](const Line& line) { return line.detail == Detail::kStall; }), kStalls);
     RankLogs();
     RankLosses();
     RankLostWrites();

@@ -5,6 +5,8 @@
 #include <utility>
 
 #include "protocols/core/fingerprint.h"
+#include "scenarios/format/programs.h"
+#include "scenarios/format/seed_summary.h"
 #include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/node_crash.h"
@@ -23,6 +25,13 @@ absl::StatusOr<Explanation> ExplanationOf(const scenarios::SeedFile& smallest) {
   const absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(smallest, {}, smallest.name());
   const absl::StatusOr<Experiment> experiment = loaded.ok() ? Prepare(*loaded) : loaded.status();
   return experiment.ok() ? Explain(*experiment, loaded->seed, {.runs = 0, .in_words = true}) : experiment.status();
+}
+
+std::string RateOfTest(const scenarios::SeedFile& file) {
+  if (!scenarios::IsLoneTest(file.scenario()) || !file.has_rate()) return "";
+  const bool always_fails = file.rate().violated() == file.rate().runs() && file.stalls().stall().empty();
+  return "  " + scenarios::RateText(file.rate()) +
+         (always_fails ? "; if it passes outside faultline, it may need something that the simulation lacks\n" : "\n");
 }
 
 class Piece {
@@ -77,7 +86,8 @@ class Piece {
 
   static bool HasSpareRuns(const FuzzTarget& target) { return target.experiment.protocol->efforts.spare_runs; }
   [[nodiscard]] bool HasRates(const FuzzTarget& target) const {
-    return callbacks_.rates != nullptr && !HasSpareRuns(target) && target.experiment.scenario.proto.has_swarm();
+    return callbacks_.rates != nullptr && !HasSpareRuns(target) && target.experiment.scenario.proto.has_swarm() &&
+           !scenarios::IsLoneTest(target.experiment.scenario.proto);
   }
 
   [[nodiscard]] bool Skips(std::uint64_t run) const {
@@ -186,7 +196,7 @@ class Piece {
         {run, report.seed, target.name(), report.violation->monitor, cause, Steps(shrunk), SymptomOf(as_found)},
         report,
         shrunk,
-        CauseText(shrunk.last.file, ablation)};
+        CauseText(shrunk.last.file, ablation) + RateOfTest(*smallest)};
     const std::string text = ExplainedStory(*told, false, {}) + "matters\n" + discovery.explanation;
     if (HasSpareRuns(target) && !corpus_.Has(cause)) AddRate(*first, OptionsOfShrinking());
     const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";

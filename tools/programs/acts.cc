@@ -3,6 +3,7 @@
 #include <array>
 
 #include "absl/strings/str_cat.h"
+#include "protocols/core/params.h"
 
 namespace tools::programs {
 namespace {
@@ -52,6 +53,10 @@ struct ActWords {
   }
   std::string operator()(const acts::EndsOperation& act) const {
     return absl::StrCat("ends operation ", act.sequence, " with: ", act.error);
+  }
+  std::string operator()(const acts::Stalls& act) const {
+    return absl::StrCat("stalls thread ", act.thread, " for ", core::FormatDuration(act.stall.length), " in ",
+                        act.stall.place);
   }
   std::string operator()(const acts::Other& act) const { return act.text; }
   std::string operator()(const acts::Operates& act) const { return "operator: " + act.text; }

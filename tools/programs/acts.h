@@ -56,6 +56,11 @@ struct Operates {
   std::string text;      // such as "runs `initdb`"
   bool is_step = false;  // a command or its output
 };
+struct Stalls {
+  int thread = 0;
+  sim::programs::Stall stall;
+};
+
 // Anything of which no tool needs more than its words.
 struct Other {
   std::string text;
@@ -64,7 +69,7 @@ struct Other {
 }  // namespace acts
 
 using Act = std::variant<acts::Sends, acts::Logs, acts::TakesRole, acts::UsesFile, acts::Loses, acts::LosesPower,
-                         acts::IsKilled, acts::Exits, acts::EndsOperation, acts::Other, acts::Operates>;
+                         acts::IsKilled, acts::Exits, acts::EndsOperation, acts::Other, acts::Operates, acts::Stalls>;
 
 // Follows the node's name: "exits with status 3".
 std::string WordsOf(const Act& act);

@@ -15,6 +15,7 @@ namespace tools::programs {
 namespace {
 
 std::unique_ptr<Workload> MakeLoad(Setup& setup) {
+  if (sim::programs::IsLoneTest(setup.plan)) return MakeLoneTestWorkload(setup);
   if (setup.job.traffic) return MakePipelineWorkload(setup);
   if (!setup.plan.programs->maelstrom.empty()) return MakeMaelstromWorkload(setup);
   if (setup.plan.programs->has_test) return MakeTestWorkload(setup);
@@ -155,6 +156,10 @@ void DropCountedFacts(sim::Report& report) {
     std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
 }
 
+bool IsAddressSanitizer(const sim::programs::Inputs::value_type& input) {
+  return input.second.is_code && input.first.second.find("/libasan.so") != std::string::npos;
+}
+
 void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->unsupported = cluster.unsupported;
@@ -169,6 +174,11 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
     report.programs->file_system =
         sim::programs::kDiskModelNames[static_cast<std::size_t>(plan.machines.front().kernel.file_system)];
   for (const auto& computer : cluster.computers) computer->AddTo(report);
+  AddInputs(cluster.setup.inputs_of_controls, report.programs->inputs);
+  report.programs->stalls = std::move(cluster.stalls);
+  if (std::ranges::any_of(report.programs->inputs, IsAddressSanitizer))
+    report.notes.push_back(
+        {"cluster.programs", "AddressSanitizer runs without its search for leaks, which needs ptrace"});
   for (std::size_t fact = report.announced.size(); fact-- > 0;) {
     if (std::ranges::count(cluster.setup.silent, invariants::internal::kTagsOf<Fact>[fact]) > 0)
       report.announced.erase(report.announced.begin() + static_cast<std::ptrdiff_t>(fact));
@@ -186,6 +196,8 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
 absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   if (!job.plan->programs) return absl::InvalidArgumentError("the scenario has no cluster.programs");
   const auto plan = std::make_shared<sim::Plan>(*job.plan);
+  if (const auto& listed = plan->programs->machines.front().threads.listed; listed && listed->seed != job.seed)
+    sim::programs::ListStalls(nullptr, *plan);
   Setup setup = DefaultSetup(job, *plan);
   const std::unique_ptr<Workload> workload =
       plan->programs->services ? MakeServicesWorkload(setup, MakeLoad) : MakeLoad(setup);
@@ -216,6 +228,23 @@ absl::StatusOr<sim::Report> RunWithoutFaults(const Job& job) {
   const core::CheckContext context = core::ThisThreadsCheckContext();
   auto control = RunPrograms({.plan = &calm, .seed = job.seed, .traffic = job.traffic, .stop = job.stop});
   core::ThisThreadsCheckContext() = context;
+  return control;
+}
+
+absl::StatusOr<sim::Report> RunCalmly(Setup& setup, std::uint64_t seed) {
+  sim::Plan plan = *setup.job.plan;
+  const auto programs = std::make_shared<sim::programs::ProgramsPlan>(*plan.programs);
+  programs->is_control = true;
+  for (sim::programs::MachinePlan& machine : programs->machines) machine.threads = {};
+  plan.programs = programs;
+  auto control = RunWithoutFaults({.plan = &plan, .seed = seed, .traffic = setup.job.traffic, .stop = setup.job.stop});
+  if (!control.ok()) return control;
+  // They come after all uses by the run itself.
+  for (auto& [place, input] : control->programs->inputs) {
+    input.found.event = UINT64_MAX;
+    if (input.read) input.read->event = UINT64_MAX;
+  }
+  AddInputs(control->programs->inputs, setup.inputs_of_controls);
   return control;
 }
 

@@ -113,6 +113,7 @@ void Computer::EndStep(Node& shown) {
   if (plan.programs->has_test && !cluster_.computers[FirstClientOf(plan)]->life_.has_ended)
     step_->watch_until = core::TrueTime::max();
   step_->watch_until = std::max(step_->watch_until, cluster_.workload.WatchUntil(*step_));
+  if (sim::programs::IsLoneTest(plan)) step_->watch_until = life_.has_ended ? now() : core::TrueTime{plan.storm};
   shown.starts = starts_;
   shown.syncs = disk_.counts().syncs;
   shown.finished = behaviour_->finished();

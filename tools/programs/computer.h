@@ -24,6 +24,7 @@
 #include "tools/programs/node.h"
 #include "tools/programs/operation_log.h"
 #include "tools/programs/output_evidence.h"
+#include "tools/programs/sanitizer_reports.h"
 #include "tools/programs/task_runner.h"
 #include "tools/programs/workload.h"
 
@@ -77,6 +78,7 @@ class Computer final : public Host {
     std::optional<sim::programs::Exit> exit{};  // not yet supervised
     std::optional<sim::Role> role{};
     core::TrueTime recovers_until{};
+    SanitizerReports reports{};
   };
 
   // The starts since a process last outlived its probation.
@@ -160,6 +162,8 @@ class Computer final : public Host {
   [[nodiscard]] bool IsInexcusable(int signal) const;
   void ReportInexcusable(sim::programs::Exit exit);
   [[nodiscard]] bool IsStartingUp() const;
+  bool StartsUnderAnotherSeed();
+  void ReadSanitizerReport(const std::string& line);
   void ExcuseFailure(std::string_view fault);
   [[nodiscard]] std::string FaultThatCutsOff() const;
   void NoteEnd(std::string_view cause);
@@ -185,6 +189,7 @@ class Computer final : public Host {
   bool PowerFails() override;
   void Print(int stream, std::string_view bytes) override;
   void Exited(sim::programs::Exit exit) override;
+  void Stalled(const sim::programs::Stall& stall, int thread, absl::FunctionRef<std::string()> place) override;
   [[nodiscard]] bool runs() const override;
   void Answer(core::RequestId id, Reply reply) override;
   void Announce(Fact fact) override;
@@ -263,6 +268,8 @@ struct Cluster {
   std::string unsupported{};
   absl::Status error{};
   Moments moments{};
+  std::vector<sim::programs::Stall> stalls{};
+  bool may_start_well = false;           // a control run has shown it
   std::deque<core::Details> failures{};  // of the failures that are announced, and that the invariants have yet to see
   std::vector<std::unique_ptr<Computer>> computers{};
 

@@ -40,7 +40,7 @@ Demands DemandsOf(const sim::Plan& plan, const sim::Report& report) {
   if (!report.programs) return {};
   const auto is_aimed = [](const sim::FaultPlan& fault) { return fault.when.has_value(); };
   Demands demands{
-      .why_idle = WhyIdle(report),
+      .why_idle = sim::programs::IsLoneTest(plan) ? "" : WhyIdle(report),
       .withstands_cuts = HasWorkload(*report.programs) && plan.nodes > 1,
       .judges_effects = true,
       .needs_effect = !plan.pooled && (plan.typed_faults > 0 || std::ranges::none_of(plan.faults, is_aimed))};

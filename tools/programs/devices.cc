@@ -109,6 +109,17 @@ void Computer::Exited(sim::programs::Exit exit) {
   if (!life_.terminated) output_.OnExit(now().time_since_epoch());
 }
 
+void Computer::Stalled(const sim::programs::Stall& stall, int thread, absl::FunctionRef<std::string()> place) {
+  using sim::programs::StallList;
+  const auto& listed = cluster_.setup.plan.programs->machines[node_].threads.listed;
+  acts::Stalls act{thread, stall};
+  if (listed && listed->stalls.size() <= StallList::kMostTold && cluster_.setup.job.record) {
+    act.stall.place = Excerpt(place(), kLongestRemark);
+    Record([&] { return act; });
+  }
+  if (cluster_.setup.job.trail && cluster_.stalls.size() < StallList::kMost) cluster_.stalls.push_back(act.stall);
+}
+
 bool Computer::runs() const { return step_->physics.processes[node_].up() && !paused_; }
 
 void Computer::Answer(core::RequestId id, Reply reply) {

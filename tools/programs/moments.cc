@@ -85,6 +85,7 @@ void Computer::Observe(const sim::programs::FileAction& file) {
 void Computer::ObserveLine(const std::string& line) {
   Record([&] { return acts::Logs{line}; });
   behaviour_->OnLogged(line);
+  ReadSanitizerReport(line);
   if (!is_member()) return;
   if (!work_.plan.ready_line.empty() && sim::MatchesPattern(work_.plan.ready_line, line)) work_.has_logged_ready = true;
   Reach({.node = node_, .action = Action::kLogged, .text = line});

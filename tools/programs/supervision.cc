@@ -4,7 +4,8 @@
 // 2. A fault that may cut the node off from its peers justifies an error status, but no fatal signal or panic.
 // 3. A restarted process is on probation at first. Three failures in a row on probation violate `restart`.
 // 4. Any other failure violates `no-crash`. One on probation does so when a later start has succeeded.
-// 5. So does the crash of another process of the node, if the command survives it.
+// 5. So does the crash of another process of the node, if the command survives it, and a sanitizer's report.
+// 6. A failure at the first start is a mistake in the scenario, unless another seed starts well.
 #include <algorithm>
 #include <chrono>
 #include <utility>
@@ -62,7 +63,8 @@ void Computer::Supervise(sim::programs::Exit exit) {
   step_->restart_after = life_.restart;
   if (!on_probation) NoteEnd("its own exit");
   if (!life_.excuse.empty()) return ExcuseFailure(life_.excuse);
-  if (IsStartingUp()) throw Misconfigured(exits + " at its first start, before any fault" + LastOutput());
+  if (IsStartingUp() && !life_.reports.has_begun() && !StartsUnderAnotherSeed())
+    throw Misconfigured(exits + " at its first start, before any fault" + LastOutput());
 
   if (!cut_off_by.empty()) {
     restarts_.unsteady = true;
@@ -120,6 +122,27 @@ bool Computer::IsStartingUp() const {
          std::ranges::max(step_->physics.effects) == 0;
 }
 
+bool Computer::StartsUnderAnotherSeed() {
+  constexpr std::uint64_t kSeeds = 12;
+  const sim::programs::ProgramsPlan& plan = *cluster_.setup.plan.programs;
+  if (plan.is_control || !plan.machines.front().kernel.is_portable()) return false;
+  for (std::uint64_t seed = 1; seed <= kSeeds && !cluster_.may_start_well; ++seed) {
+    const absl::StatusOr<sim::Report> control = RunCalmly(cluster_.setup, seed);
+    cluster_.may_start_well = control.ok() && !control->violation && control->cut_short.empty();
+  }
+  return cluster_.may_start_well;
+}
+
+// A lone test reports it together with its result.
+void Computer::ReadSanitizerReport(const std::string& line) {
+  const sim::Plan& plan = cluster_.setup.plan;
+  if (!plan.programs->machines.front().kernel.is_portable() || sim::programs::IsLoneTest(plan) ||
+      !life_.reports.Read(line))
+    return;
+  Announce(facts::LibraryFailed{
+      Describe({.what = life_.reports.Text(), .details = {.signature = life_.reports.Signature()}})});
+}
+
 void Computer::ExcuseFailure(std::string_view fault) {
   NoteEnd(fault);
   if (now().time_since_epoch() <= cluster_.setup.plan.storm) return;
@@ -170,6 +193,7 @@ void Computer::ReviewProbation() {
 
 void Computer::ProcessCrashed(std::string_view executable, int signal) {
   if (step_ == nullptr || is_client() || crashed_process_) return;
+  if (sim::programs::IsLoneTest(cluster_.setup.plan)) return;  // a test may expect the crash
   if ((life_.terminated || !life_.excuse.empty()) && !IsInexcusable(signal)) return;
   const std::string name = Excerpt(executable.substr(executable.rfind('/') + 1), kLongestName);
   crashed_process_ = {{"has a process (" + name + ") that " + WordsOf(acts::Exits{{.signal = signal}})}, now()};

@@ -41,6 +41,8 @@ struct Setup {
   std::unique_ptr<wire::Recorder> wire{};  // with traces
   core::Duration time_to_drain{};          // that the spans of services need, beside the time to settle
 
+  sim::programs::Inputs inputs_of_controls{};  // a pack needs them too
+
   Promises& promises() { return driver ? driver->promises() : own_promises; }
 
   // The run announces these facts, so their invariants apply.
@@ -89,12 +91,16 @@ void CompleteCall(Setup& setup, Request& request, const sim::RequestDraw& draw);
 // A control run: the same job without its faults.
 absl::StatusOr<sim::Report> RunWithoutFaults(const Job& job);
 
+// Likewise, but under this seed and without stalls.
+absl::StatusOr<sim::Report> RunCalmly(Setup& setup, std::uint64_t seed);
+
 // Each may throw Misconfigured.
 std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeModelClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeMaelstromWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeTestWorkload(Setup& setup);
+std::unique_ptr<Workload> MakeLoneTestWorkload(Setup& setup);
 // Without `workload.urls`, it has the load that this function makes.
 std::unique_ptr<Workload> MakeServicesWorkload(Setup& setup,
                                                absl::FunctionRef<std::unique_ptr<Workload>(Setup&)> make_load);

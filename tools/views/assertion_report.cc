@@ -32,6 +32,24 @@ std::string AssertionLines(const sim::AssertionCounts& counts) {
   return absl::StrCat("  asserted    ", counts.size() - open, " of ", counts.size(), " satisfied\n", lines);
 }
 
+void AddAssertionCases(const sim::AssertionCounts& counts, bool are_required, std::vector<TestCase>& cases) {
+  if (counts.empty() && are_required) cases.push_back({"assertions", "any", UnmetAssertion(counts), "", ""});
+  for (const auto& [assertion, count] : counts) {
+    TestCase& test = cases.emplace_back(TestCase{"assertions", assertion.first + ": " + assertion.second, "", "",
+                                                 absl::StrCat("true ", count.held, ", false ", count.failed)});
+    const std::string_view state = StateOfAssertion(assertion.first, count);
+    if (state != kSatisfied) (state == "failed" || are_required ? test.failure : test.skipped) = state;
+  }
+}
+
+std::string UnmetAssertion(const sim::AssertionCounts& counts) {
+  for (const auto& [assertion, count] : counts) {
+    const std::string state(StateOfAssertion(assertion.first, count));
+    if (state.starts_with("never")) return absl::StrCat(assertion.first, " \"", assertion.second, "\" was ", state);
+  }
+  return counts.empty() ? "no program asserted anything" : "";
+}
+
 void WriteAssertions(const sim::AssertionCounts& counts, FieldWriter& out) {
   if (counts.empty()) return;
   out.Key("assertions");

@@ -1,10 +1,11 @@
-// The assertions of programs, as text and as JSON. Both are empty if there are no assertions.
+// The assertions of programs, as text, JSON and JUnit. All are empty if there are no assertions.
 #pragma once
 
 #include <string>
 
 #include "sim/assertion_counts.h"
 #include "tools/views/json_fields.h"
+#include "tools/views/junit.h"
 
 namespace tools {
 
@@ -12,5 +13,10 @@ namespace tools {
 std::string AssertionLines(const sim::AssertionCounts& counts);
 
 void WriteAssertions(const sim::AssertionCounts& counts, FieldWriter& out);
+
+// A case for each assertion. One that was never satisfied is skipped, or fails if it is required.
+void AddAssertionCases(const sim::AssertionCounts& counts, bool are_required, std::vector<TestCase>& cases);
+// Empty: there are assertions, and all were satisfied or have failed.
+std::string UnmetAssertion(const sim::AssertionCounts& counts);
 
 }  // namespace tools

@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "scenarios/format/stall_list.h"
 #include "scenarios/format/text.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/folding.h"
@@ -328,6 +329,7 @@ std::string Steps(const ShrinkOutcome& outcome) {
   return Arrow(from.windows, to.windows, "fault", "faults") +
          (is_generated ? Grouped(from.requests) + " -> generated requests, "
                        : Arrow(from.requests, to.requests, "request", "requests")) +
+         Arrow(outcome.last.file.stalls().drawn(), outcome.last.file.stalls().stall_size(), "stall", "stalls") +
          Arrow(from.nodes, to.nodes, "node", "nodes") + Arrow(from.settings, to.settings, "setting", "settings") +
          Grouped(outcome.first.events) + " -> " + Grouped(outcome.last.events) + " events";
 }
@@ -351,9 +353,11 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
     if (part.errors > 0) text += "; " + std::to_string(part.errors) + " ended with an error without it";
     text += ")\n";
   }
+  for (const std::string& line : scenarios::StallLines(file)) text += "  " + line + "\n";
   if (ablation.more > 0) text += "  and " + Grouped(ablation.more) + " more\n";
   for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kSetting); ++i) {
-    text += "  " + scenarios::DescribePart(file, Part::kSetting, i) + "\n";
+    const std::string setting = scenarios::DescribePart(file, Part::kSetting, i);
+    if (!file.has_stalls() || !setting.starts_with("cluster.threads.stall")) text += "  " + setting + "\n";
   }
   if (const std::string& model = file.scenario().cluster().kernel().file_system(); !model.empty())
     text += "  cluster.kernel.file_system  " + scenarios::Printable(model) + " (the mildest on which it was seen)\n";

@@ -13,7 +13,8 @@ int main() {
   unsigned components = 0, constant = 0;
   asm volatile("xgetbv" : "=a"(components) : "c"(0) : "rdx");
   asm volatile("mov $0xA20F, %0" : "=r"(constant));  // it has the bytes of cpuid
-  std::printf("%s, %u, %x, %lx\n", reinterpret_cast<char*>(brand.data()), components, constant, getauxval(AT_HWCAP));
+  std::printf("%s, %u, %x, %lx\n", reinterpret_cast<char*>(brand.data()), components, constant,
+              getauxval(AT_MINSIGSTKSZ));
 
   // A kernel that aligns the large mappings leaves gaps between them.
   constexpr std::size_t kLarge = 4 << 20, kOdd = kLarge + 4096;

@@ -16,7 +16,7 @@ std::string Survey(std::uint64_t seed) { return LoneMachine(PlanToRun({GUESTS "/
 
 TEST(Portability, TheProcessorIsTheSameWithAndWithoutTrapping) {
   const std::string usual = Survey(1);
-  EXPECT_THAT(usual, testing::StartsWith("simulated proces, 7, a20f, 7888111\ngaps 0 0\n"));
+  EXPECT_THAT(usual, testing::StartsWith("simulated proces, 7, a20f, 1000\ngaps 0 0\n"));
   ::setenv("FAULTLINE_NO_CPUID_FAULT", "1", 1);
   EXPECT_EQ(Survey(1), usual);
   EXPECT_NE(Survey(2), usual);
@@ -38,15 +38,14 @@ TEST(Portability, NoFeatureIsPromisedThatTheRealProcessorLacks) {
 
 TEST(Sites, OnlyWholeInstructionsCount) {
   const std::string nops(1000, '\x90');
-  EXPECT_THAT(FindSites(nops + "\xB8\x0F\xA2\x01\x01\x0F\xA2\x0F\x01\xD0" + nops, SiteKind::kQuery),
-              testing::ElementsAre(1005, 1007));
+  EXPECT_THAT(FindEmulated(nops + "\xB8\x0F\xA2\x01\x01\x0F\xA2\x0F\x01\xD0" + nops), testing::ElementsAre(1005, 1007));
 }
 
 TEST(Sites, ATableBetweenFunctionsHasNone) {
   std::mt19937 random(1);  // NOLINT(cert-msc51-cpp,cert-msc32-c,bugprone-random-generator-seed): the test must repeat
   std::string table;
   for (int i = 1; i < 500'000; ++i) table += i % 500 == 0 ? "\x0F\xA2" : std::string(1, static_cast<char>(random()));
-  EXPECT_THAT(FindSites(table, SiteKind::kQuery), testing::IsEmpty());
+  EXPECT_THAT(FindEmulated(table), testing::IsEmpty());
 }
 
 }  // namespace

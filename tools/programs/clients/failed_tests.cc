@@ -42,15 +42,6 @@ constexpr std::array kFailureForms{
     FailureForm{"#) ", "::"},                                     // PHPUnit: 1) Shop::testMoney
 };
 
-// The console shows the escape character as text. ECMA-48, section 8.3.117.
-std::string WithoutColours(std::string_view printed) {
-  constexpr std::string_view kIntroducer = R"(\x1b[)";
-  std::string line(printed);
-  for (std::size_t at = line.find(kIntroducer); at != std::string::npos; at = line.find(kIntroducer, at))
-    line.erase(at, std::min(line.find_first_not_of("0123456789;", at + kIntroducer.size()), line.size()) - at + 1);
-  return line;
-}
-
 std::string_view WithoutMargins(std::string_view text, std::string_view margin) {
   text.remove_prefix(std::min(text.find_first_not_of(margin), text.size()));
   return text.substr(0, text.find_last_not_of(margin) + 1);
@@ -95,6 +86,15 @@ bool IsClosingLine(std::string_view line) {
 
 }  // namespace
 
+// The console shows the escape character as text. ECMA-48, section 8.3.117.
+std::string WithoutColours(std::string_view printed) {
+  constexpr std::string_view kIntroducer = R"(\x1b[)";
+  std::string line(printed);
+  for (std::size_t at = line.find(kIntroducer); at != std::string::npos; at = line.find(kIntroducer, at))
+    line.erase(at, std::min(line.find_first_not_of("0123456789;", at + kIntroducer.size()), line.size()) - at + 1);
+  return line;
+}
+
 void FailedTests::Read(std::string_view printed) {
   const std::string plain = WithoutColours(printed), line = AsFailure(plain);
   const bool is_total = line.starts_with("Tests run:");  // Maven gives it the form of a failure
@@ -106,6 +106,7 @@ void FailedTests::Read(std::string_view printed) {
     if (name.empty()) continue;
     if (place < form_) names_.clear();
     form_ = place;
+    if (names_.empty()) first_ = name;
     if (names_.size() < kMostFailedTests) names_.insert(name);
   }
   if (!IsIndented(plain)) heading_ = plain;

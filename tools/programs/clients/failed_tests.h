@@ -14,6 +14,8 @@
 
 namespace tools::programs {
 
+std::string WithoutColours(std::string_view printed);
+
 class FailedTests {
  public:
   // `printed` is a line as the console keeps it.
@@ -21,11 +23,14 @@ class FailedTests {
 
   // Sorted, with commas. A fingerprint stands for the end of a long list. Empty: no known runner has named a test.
   [[nodiscard]] std::string Names() const;
+  // The one that was named first. Its failure may be the cause of the others.
+  [[nodiscard]] const std::string& first() const { return first_; }
   // The names, or else the shape of the line that says why the test failed. `log` is the end of the output.
   [[nodiscard]] std::string Signature(const LogExcerpt& log) const;
 
  private:
   std::set<std::string> names_;
+  std::string first_;
   std::size_t form_ = SIZE_MAX;  // of those names; a runner may print each name in several forms
   std::string heading_;          // the last line that was not indented
   std::string complaint_;        // the last line that tells of a failure; neither of these two is a closing line

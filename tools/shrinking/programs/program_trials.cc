@@ -28,6 +28,7 @@ absl::Status RunTrial(const scenarios::SeedFile& file, const TrialLimits& limits
 
   RecordedHistory recorded;
   if (file.scenario().workload().has_client() || !plan.workload.model.empty()) request.history = &recorded;
+  request.record = limits.names_stalls;
   request.extras.confirms = limits.confirms;
   absl::StatusOr<sim::Report> report = Run(trial.experiment, request);
   if (!report.ok()) return report.status();
@@ -45,7 +46,9 @@ ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& lim
   trial.charge = CostOf(trial.report);
   for (const sim::programs::NodeReport& node : trial.report.programs->nodes) trial.calls += node.calls;
   *trial.report.programs = {.inputs = std::move(trial.report.programs->inputs),
-                            .storm_began = trial.report.programs->storm_began};
+                            .storm_began = trial.report.programs->storm_began,
+                            .stalls = std::move(trial.report.programs->stalls)};
+  trial.report.recording = {};
   return trial;
 }
 

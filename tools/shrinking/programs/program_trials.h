@@ -28,6 +28,7 @@ struct TrialLimits {
   bool confirms = false;
   std::uint64_t calls = UINT64_MAX;
   const std::atomic<bool>* stop = nullptr;
+  bool names_stalls = false;
 };
 
 ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& limits);

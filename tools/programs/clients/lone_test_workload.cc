@@ -1,0 +1,174 @@
+// A test that runs alone. It violates `assertions` if it fails, prints a sanitizer's report, deadlocks or hangs.
+//
+// A test hangs if it takes far longer than a control run without stalls, although its own stalls have ended. If no
+// control run ends either, the test may only be long, so its run is inconclusive.
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "protocols/core/params.h"
+#include "tools/programs/clients/runner_output.h"
+#include "tools/programs/console.h"
+#include "tools/programs/program.h"
+#include "tools/programs/sanitizer_reports.h"
+#include "tools/programs/workload.h"
+
+namespace tools::programs {
+namespace {
+
+constexpr core::RequestId kTheLoneTest{core::ClientId{0}, 1};
+constexpr core::Duration kPatienceWithTests = std::chrono::minutes(1);
+constexpr int kTimesOfControlRun = 5;  // with stalls, and then again without them
+constexpr std::uint64_t kControlRuns = 3;
+
+std::string ActivitiesOf(const std::vector<sim::programs::ThreadState>& threads) {
+  constexpr std::size_t kMostThreads = 32;
+  std::vector<std::string> parts;
+  for (std::size_t i = 0; i < std::min(threads.size(), kMostThreads); ++i)
+    parts.push_back(absl::StrCat("thread ", threads[i].id, " ", Excerpt(threads[i].activity, kLongestRemark)));
+  if (threads.size() > kMostThreads) parts.push_back(absl::StrCat("and ", threads.size() - kMostThreads, " more"));
+  return absl::StrJoin(parts, "; ");
+}
+
+class LoneTest final : public Program {
+ public:
+  LoneTest(Host& host, Setup& setup) : Program(host, setup.plan.programs->machines.front()), setup_(setup) {}
+
+  void OnLogged(const std::string& line) override {
+    if (!reports_.has_begun()) test_of_report_ = output_.running;
+    output_.Read(line);
+    reports_.Read(line);
+  }
+
+  // Nothing outside the machine can wake a thread.
+  std::optional<core::Duration> Run() override {
+    const std::optional<core::Duration> next = Program::Run();
+    if (finished() || has_failed_) return std::nullopt;
+    const core::Duration now = host().now().time_since_epoch();
+    if (!next) {
+      ReportStuck("deadlocks", "");
+    } else if (now >= review_at_) {
+      Review(now);
+    }
+    return has_failed_ ? std::nullopt : std::optional(std::min(*next, review_at_ - now));
+  }
+
+  bool JudgeExit(const Ending& ending) override {
+    const std::string exits = WordsOf(acts::Exits{ending.exit});
+    if (reports_.has_begun()) {
+      ReportSanitizer();
+    } else if (StatusOf(ending.exit) != 0) {
+      const std::string& name = output_.failed.first().empty() ? output_.running : output_.failed.first();
+      std::string what = name.empty() ? "fails its test: it " + exits : "fails the test " + name + ": it " + exits;
+      if (output_.failed.Names() != output_.failed.first()) what += "; failed: " + output_.failed.Names();
+      const bool has_reason = !name.empty() && !output_.reason.empty();
+      if (!ending.log.lines.empty())
+        what += has_reason ? output_.reason : "; its log ends with" + ending.log.Text(" | ");
+      const std::string signature = name.empty() ? exits + " " + output_.failed.Signature(ending.log) : name;
+      Fail(what, exits, {.signature = "fails " + signature, .exit_status = StatusOf(ending.exit)});
+    } else if (output_.has_found_no_test && !output_.has_passed_a_test) {
+      setup_.evidence.Failed(kTheLoneTest, "command ran no test");
+    } else {
+      host().Announce(facts::AssertionHeld{});
+      setup_.evidence.Acknowledged(kTheLoneTest);
+    }
+    return true;
+  }
+
+  // A line for each thread of a test that is stuck.
+  [[nodiscard]] const std::vector<std::string>& places() const { return places_; }
+
+ private:
+  void Review(core::Duration now) {
+    if (reports_.has_begun()) return ReportSanitizer();
+    if (!usual_length_) usual_length_ = LengthOfControlRun();
+    const core::Duration phase = std::max(kPatienceWithTests, kTimesOfControlRun * usual_length_.value_or(now));
+    if (!usual_length_ || now >= phase) machine()->EndStalls();
+    review_at_ = !usual_length_ ? core::Duration::max() : now < phase ? phase : 2 * phase;
+    if (now < review_at_) return;
+    const auto rounded = [](core::Duration time) {
+      return core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(time));
+    };
+    ReportStuck("hangs",
+                " for " + rounded(review_at_) + ", although another seed ends after " + rounded(*usual_length_));
+  }
+
+  std::optional<core::Duration> LengthOfControlRun() {
+    for (std::uint64_t seed = 1; seed <= kControlRuns && !setup_.plan.programs->is_control; ++seed) {
+      const absl::StatusOr<sim::Report> control = RunCalmly(setup_, seed);
+      if (!control.ok() || !control->cut_short.empty()) break;
+      if (!control->violation && !control->programs->evidence.front().missing()) return control->simulated;
+    }
+    return std::nullopt;
+  }
+
+  void ReportSanitizer() {
+    const std::string& name = test_of_report_.empty() ? output_.failed.first() : test_of_report_;
+    Fail((name.empty() ? "" : "fails the test " + name + ": it ") + reports_.Text(), "prints a sanitizer's report",
+         {.signature = name.empty() ? reports_.Signature() : "fails " + name});
+  }
+
+  void ReportStuck(const std::string& verb, const std::string& detail) {
+    if (reports_.has_begun()) return ReportSanitizer();
+    const std::vector<sim::programs::ThreadState> threads = machine()->Threads();
+    for (const sim::programs::ThreadState& thread : threads) {
+      if (!thread.place.empty())
+        places_.push_back(absl::StrCat("thread ", thread.id, ": ", Excerpt(thread.place, kLongestRemark)));
+    }
+    const std::string what = verb + (output_.running.empty() ? "" : " in the test " + output_.running);
+    host().Log(acts::Other{what});
+    Fail(what + detail + ": " + ActivitiesOf(threads), verb, {.signature = what});
+  }
+
+  void Fail(const std::string& what, const std::string& briefly, core::Details details) {
+    has_failed_ = true;
+    setup_.evidence.Failed(kTheLoneTest, briefly);
+    host().Fail(facts::AssertionFailed{"n0", what}, std::move(details));
+  }
+
+  Setup& setup_;
+  RunnerOutput output_;
+  SanitizerReports reports_;
+  std::string test_of_report_;
+  core::Duration review_at_ = kPatienceWithTests;
+  std::optional<core::Duration> usual_length_;
+  std::vector<std::string> places_;
+  bool has_failed_ = false;
+};
+
+class LoneTestWorkload final : public Workload {
+ public:
+  explicit LoneTestWorkload(Setup& setup) : setup_(setup) {
+    setup.evidence.Begin(kTheLoneTest, {kTestOperation}, false);
+    // Its end is a result, and it never starts again.
+    for (const invariants::FactTag fact : invariants::internal::kTagsOf<
+             std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::RestartSucceeded, facts::RestartFailed>>)
+      setup.silent.push_back(fact);
+  }
+
+  std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
+    auto test = std::make_unique<LoneTest>(host, setup_);
+    test_ = test.get();
+    return test;
+  }
+
+  // Without effect if the test has a result.
+  void AtEnd(TellFact /*tell*/) override {
+    if (test_ == nullptr || test_->finished()) return;
+    setup_.evidence.Failed(kTheLoneTest, "did not end within " + core::FormatDuration(setup_.plan.storm) +
+                                             " (run.duration): " + ActivitiesOf(test_->machine()->Threads()));
+  }
+
+  void Finish(sim::Report& report) override {
+    if (!report.violation || test_ == nullptr) return;
+    report.violation->stack = test_->places();
+  }
+
+ private:
+  Setup& setup_;
+  LoneTest* test_ = nullptr;
+};
+
+}  // namespace
+
+std::unique_ptr<Workload> MakeLoneTestWorkload(Setup& setup) { return std::make_unique<LoneTestWorkload>(setup); }
+
+}  // namespace tools::programs

@@ -1,0 +1,44 @@
+#include "tools/programs/clients/runner_output.h"
+
+#include <algorithm>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
+#include "tools/programs/console.h"
+
+namespace tools::programs {
+
+void RunnerOutput::Read(const std::string& printed) {
+  constexpr int kLinesOfGoogleTest = 5;
+  constexpr std::size_t kLongestLine = 200;
+  const std::string line = WithoutColours(printed);
+  const auto begins = [&](std::initializer_list<const char*> beginnings) {
+    return std::ranges::any_of(beginnings, [&](const char* beginning) { return line.starts_with(beginning); });
+  };
+  const bool had_failed = !failed.first().empty();
+  failed.Read(printed);
+
+  if (begins({"[ RUN      ] ", "=== RUN "})) running = line.substr(line.rfind(' ') + 1);
+  if (begins({"[       OK ] ", "[  FAILED  ] ", "[  SKIPPED ] ", "--- "})) running.clear();
+  if (begins({"testing: warning: no tests to run", "[  PASSED  ] 0 tests", "Ran 0 tests"})) has_found_no_test = true;
+  if (begins({"[       OK ] ", "--- PASS"})) has_passed_a_test = true;
+
+  // Go's last message of a test is that of its failure. The messages follow the verdict, or with -test.v precede it.
+  const std::string quoted = " | " + Excerpt(std::string(absl::StripAsciiWhitespace(line)), kLongestLine);
+  if (lines_to_quote_ > 0) {
+    lines_to_quote_ = line.empty() || line.starts_with('[') ? 0 : lines_to_quote_ - 1;
+    if (lines_to_quote_ > 0) reason += quoted;
+  } else if (is_reason_final_ || (had_failed && !reason.empty() && !IsIndented(line))) {
+    is_reason_final_ = true;
+  } else if (line.ends_with(": Failure") || begins({"E   ", "AssertionError", "panic: "})) {
+    reason = quoted;
+    is_reason_final_ = true;
+    if (line.ends_with(": Failure")) lines_to_quote_ = kLinesOfGoogleTest;
+  } else if (IsIndented(line) && absl::StrContains(line, ".go:") && absl::StrContains(line, ": ")) {
+    reason = quoted;
+  } else if (line.starts_with("--- PASS")) {
+    reason.clear();
+  }
+}
+
+}  // namespace tools::programs
