@@ -41,7 +41,8 @@ bool SanitizerReports::Read(const std::string& line) {
   }
   const std::string text = Excerpt(std::string(absl::StripAsciiWhitespace(line)), kLongestLine);
   const bool is_of_go = lines_.front() == kRaceOfGo, is_summary = line.starts_with("SUMMARY: ");
-  const bool is_access = sim::MatchesPattern(" at 0x*thread", line) || sim::MatchesPattern(" at 0x*goroutine", line);
+  const bool is_access = !text.starts_with("Location") && (sim::MatchesPattern(" at 0x* thread", line) ||
+                                                           sim::MatchesPattern(" at 0x* goroutine", line));
   if (is_summary || ((is_access || frames_to_quote_ > 0) && lines_.size() < kMostLines)) {
     if (is_of_go && frames_to_quote_ == 2) functions_.insert(std::ranges::upper_bound(functions_, text), text);
     frames_to_quote_ = !is_access ? frames_to_quote_ - 1 : is_of_go ? 2 : 1;  // Go gives the file a line of its own

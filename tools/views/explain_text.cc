@@ -10,6 +10,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "scenarios/format/programs.h"
 #include "scenarios/format/stall_list.h"
 #include "scenarios/format/text.h"
 #include "tools/experiments/names.h"
@@ -325,13 +326,16 @@ std::string LoadText(const scenarios::SeedFile& file, const std::string& indent)
 
 std::string Steps(const ShrinkOutcome& outcome) {
   const SeedFileSize from = scenarios::SizeOf(outcome.first.file), to = scenarios::SizeOf(outcome.last.file);
+  const faultline::scenarios::Stalls& listed = outcome.last.file.stalls();
+  const std::string stalls = Arrow(listed.drawn(), listed.stall_size(), "stall", "stalls");
+  const std::string events = Grouped(outcome.first.events) + " -> " + Grouped(outcome.last.events) + " events";
+  if (scenarios::IsLoneTest(outcome.last.file.scenario())) return stalls + events;
   const bool is_generated = from.requests > 0 && to.clients > 0 && !outcome.last.file.has_requests();
   return Arrow(from.windows, to.windows, "fault", "faults") +
          (is_generated ? Grouped(from.requests) + " -> generated requests, "
                        : Arrow(from.requests, to.requests, "request", "requests")) +
-         Arrow(outcome.last.file.stalls().drawn(), outcome.last.file.stalls().stall_size(), "stall", "stalls") +
-         Arrow(from.nodes, to.nodes, "node", "nodes") + Arrow(from.settings, to.settings, "setting", "settings") +
-         Grouped(outcome.first.events) + " -> " + Grouped(outcome.last.events) + " events";
+         stalls + Arrow(from.nodes, to.nodes, "node", "nodes") +
+         Arrow(from.settings, to.settings, "setting", "settings") + events;
 }
 
 std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ablation) {

@@ -27,7 +27,11 @@ bool Stalls::BeforeCall(Thread& thread) {
 }
 
 // A call that moved bytes or woke a thread has a positive result. A sleep or an idle poll has none.
+// Tests often rely on a thread that starts or wakes in time. glibc begins each thread with set_robust_list.
 bool Stalls::AfterCall(Thread& thread, Result result) {
+  constexpr auto kWakingCalls = std::to_array<std::uint64_t>({SYS_set_robust_list, SYS_futex, SYS_clock_nanosleep});
+  if (plan_.is_test && result <= 0 && std::ranges::count(kWakingCalls, thread.call.number) > 0)
+    return AtCall(thread, plan_.threads.stall, true);
   return result > 0 && AtCall(thread, Ratio{plan_.threads.stall.parts_per_billion / kTimesRarerAfterCall}, true);
 }
 

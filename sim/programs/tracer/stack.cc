@@ -76,6 +76,7 @@ std::string FunctionAt(Dwfl_Module* module, Dwarf_Addr place) {
   }
   name = name.substr(0, std::min(name.find(" const"), name.find_last_not_of(' ') + 1));
   name.erase(0, name.rfind(' ') + 1);
+  if (name.ends_with("::operator")) name.resize(name.rfind("::"));
   return name.substr(name.starts_with("::") ? 2 : 0);
 }
 

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
+#include "sim/pattern.h"
 #include "tools/programs/clients/runner_output.h"
 #include "tools/programs/console.h"
 #include "tools/programs/program.h"
@@ -59,11 +60,13 @@ class LoneTest final : public Program {
       const std::string& name = output_.failed.first().empty() ? output_.running : output_.failed.first();
       std::string what = name.empty() ? "fails its test: it " + exits : "fails the test " + name + ": it " + exits;
       if (output_.failed.Names() != output_.failed.first()) what += "; failed: " + output_.failed.Names();
-      const bool has_reason = !name.empty() && !output_.reason.empty();
+      const bool has_reason = !(name + output_.panic).empty() && !output_.reason.empty();
       if (!ending.log.lines.empty())
         what += has_reason ? output_.reason : "; its log ends with" + ending.log.Text(" | ");
-      const std::string signature = name.empty() ? exits + " " + output_.failed.Signature(ending.log) : name;
-      Fail(what, exits, {.signature = "fails " + signature, .exit_status = StatusOf(ending.exit)});
+      const std::string words =
+          output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
+      const std::string unnamed = ending.log.lines.empty() ? exits : exits + ": " + words;
+      Fail(what, exits, {.signature = name.empty() ? unnamed : "fails " + name, .exit_status = StatusOf(ending.exit)});
     } else if (output_.has_found_no_test && !output_.has_passed_a_test) {
       setup_.evidence.Failed(kTheLoneTest, "command ran no test");
     } else {

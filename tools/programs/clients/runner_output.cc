@@ -8,6 +8,20 @@
 
 namespace tools::programs {
 
+// After "goroutine 7 [chan receive]:", each frame has a line such as "shop.TestPay.func1()" and an indented one such as
+// "/src/shop_test.go:12 +0x4a".
+void RunnerOutput::ReadGoroutines(const std::string& line) {
+  constexpr std::size_t kLongestReason = 1000;
+  const auto has = [&](const char* part) { return absl::StrContains(line, part); };
+  if (line.starts_with("goroutine ") && line.ends_with("]:")) goroutine_ = line.substr(0, line.size() - 1);
+  if (const std::size_t test = line.find(".Test"); test != std::string::npos && running.empty() && !has(".TestMain("))
+    running = line.substr(test + 1, line.find_first_of(".( ", test + 1) - test - 1);
+  const bool is_own_line = has(".go:") && !has("runtime/") && !has("sync/") && !has("testing/") && !has("_testmain.go");
+  if (goroutine_.empty() || !is_own_line || reason.size() > kLongestReason) return;
+  const std::string file = line.substr(line.rfind('/') + 1);
+  reason += " | " + Excerpt(std::exchange(goroutine_, "") + " at " + file.substr(0, file.find(" +0x")), kLongestRemark);
+}
+
 void RunnerOutput::Read(const std::string& printed) {
   constexpr int kLinesOfGoogleTest = 5;
   constexpr std::size_t kLongestLine = 200;
@@ -25,12 +39,17 @@ void RunnerOutput::Read(const std::string& printed) {
 
   // Go's last message of a test is that of its failure. The messages follow the verdict, or with -test.v precede it.
   const std::string quoted = " | " + Excerpt(std::string(absl::StripAsciiWhitespace(line)), kLongestLine);
-  if (lines_to_quote_ > 0) {
+  if (!panic.empty()) {
+    ReadGoroutines(line);
+  } else if (begins({"panic: ", "fatal error: "})) {
+    panic = line;
+    reason = (had_failed ? reason : "") + quoted;
+  } else if (lines_to_quote_ > 0) {
     lines_to_quote_ = line.empty() || line.starts_with('[') ? 0 : lines_to_quote_ - 1;
     if (lines_to_quote_ > 0) reason += quoted;
   } else if (is_reason_final_ || (had_failed && !reason.empty() && !IsIndented(line))) {
     is_reason_final_ = true;
-  } else if (line.ends_with(": Failure") || begins({"E   ", "AssertionError", "panic: "})) {
+  } else if (line.ends_with(": Failure") || begins({"E   ", "AssertionError"})) {
     reason = quoted;
     is_reason_final_ = true;
     if (line.ends_with(": Failure")) lines_to_quote_ = kLinesOfGoogleTest;

@@ -7,17 +7,15 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/format/stall_list.h"
 #include "sim/programs/plan.h"
-#include "sim/programs/report.h"
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/shrinking/driver.h"
-#include "tools/shrinking/programs/fewer_stalls.h"
 #include "tools/shrinking/programs/likely_scripts.h"
 #include "tools/shrinking/programs/program_trials.h"
 #include "tools/shrinking/programs/script_attempts.h"
 #include "tools/shrinking/programs/script_edits.h"
 #include "tools/shrinking/programs/script_guesses.h"
+#include "tools/shrinking/programs/stall_search.h"
 #include "tools/shrinking/signature.h"
 
 namespace tools {
@@ -32,7 +30,7 @@ constexpr std::size_t kReadableFaults = 3, kReadableRequests = 10;
 constexpr std::uint32_t kFirstAttempts = 3, kMostAttempts = 24, kAttemptsOfDetails = 2, kAttemptsOfFileSystem = 8;
 constexpr std::size_t kFinestSplit = 8;        // a smaller share of the parts is not worth a trial
 constexpr std::uint64_t kMostCallsFactor = 3;  // of a trial, compared to the original
-constexpr std::uint64_t kPartForStallsOfServers = 4, kTrialsOfLengths = 4;
+constexpr std::uint64_t kPartForStallsOfServers = 8;
 constexpr std::chrono::milliseconds kLongGap{2000}, kShortGap{200};
 
 Shrunk VersionOf(SeedFile file, const ProgramTrial& trial) {
@@ -64,8 +62,7 @@ class ProgramSearch {
     const bool is_test = sim::programs::IsLoneTest(adopted_.front().experiment.scenario.plan);
     if (is_test) limits_.calls = UINT64_MAX;
     if (!is_test) ReduceScript();
-    ReduceStalls(is_test ? whole_budget_ : whole_budget_ / kPartForStallsOfServers);
-    if (is_test) outcome_.finished = !spent();
+    ReduceStalls(is_test);
     Conclude();
     return std::move(outcome_);
   }
@@ -87,36 +84,17 @@ class ProgramSearch {
     if (best().faults.size() <= kReadableFaults) RaiseRate();
   }
 
-  // A quarter of the budget is kept for the lengths.
-  void ReduceStalls(std::uint64_t budget) {
-    stalls::List list = adopted_.back().report.programs->stalls;
-    if (list.empty() || list.size() == sim::programs::StallList::kMost) return;
-    SeedFile file = RecordBest();
-    const auto drawn = std::max(file.stalls().drawn(), static_cast<std::uint32_t>(list.size()));
-    TrialLimits limits = limits_;
-    std::optional<ProgramTrial> last;
-    const auto run = [&](const stalls::List& only) -> std::optional<stalls::List> {
-      *file.mutable_stalls() = scenarios::StoredStalls({best().seed, only, drawn});
-      ProgramTrial trial = TryPrograms(file, limits);
-      Charge(trial);
-      progress_(outcome_);
-      if (!FailsAlike(trial)) return std::nullopt;
-      return last.emplace(std::move(trial)).report.programs->stalls;
-    };
-    const auto are_spent = [this] { return spent(); };
-    driver_.set_limit(driver_.charged() + budget / 4 * 3);
-    list = stalls::Fewer(std::move(list), {run, are_spent});
-    const bool is_least = !spent();
-    driver_.set_limit(driver_.charged() + std::max(budget / 4, kTrialsOfLengths * adopted_.back().charge));
-    list = stalls::Shorter(std::move(list), {run, are_spent});
-    if (!is_least) driver_.set_limit(0);
-    limits.names_stalls = list.size() <= sim::programs::StallList::kMostTold;
-    if (const std::optional<stalls::List> named = driver_.stopped() ? std::nullopt : run(list)) {
-      const auto listed =
-          std::make_shared<sim::programs::StallList>(sim::programs::StallList{best().seed, *named, drawn});
-      sim::programs::ListStalls(listed, last->experiment.scenario.plan);
-    }
-    if (last) Adopt(*std::move(last));
+  void ReduceStalls(bool is_test) {
+    stalls::Search search{driver_, limits_, [this](const ProgramTrial& trial) {
+                            Charge(trial);
+                            progress_(outcome_);
+                            return FailsAlike(trial);
+                          }};
+    std::optional<ProgramTrial> reduced = is_test
+                                              ? search.ReduceOrReplace(adopted_.back(), whole_budget_)
+                                              : search.Reduce(adopted_.back(), whole_budget_ / kPartForStallsOfServers);
+    if (reduced) Adopt(*std::move(reduced));
+    if (is_test) outcome_.finished = stalls::IsReadable(adopted_.back()) && !driver_.stopped();
   }
 
   // Requests go last, since a dense load meets a fault wherever an edit has moved it.

@@ -1,0 +1,166 @@
+// `fuzz -- COMMAND` finds, shrinks and replays a flaky test. The servers of a scenario share some of its rules.
+#include <filesystem>
+#include <string>
+
+#include "gmock/gmock.h"
+#include "tests/harness/workspace.h"
+#include "tests/programs/guests.h"
+#include "tools/programs/sanitizer_reports.h"
+
+namespace flaky_tests_test {
+namespace {
+
+using testing::AllOf;
+using testing::ContainsRegex;
+using testing::HasSubstr;
+using testing::Not;
+
+constexpr const char* kOneInFour = "read id </proc/sys/kernel/random/uuid; case $id in [0-3]*) ";
+
+class FlakyTests : public testing::Test, public harness::Workspace {
+ protected:
+  FlakyTests() { std::filesystem::copy_file(GUESTS "/races", Path("races")); }
+
+  std::string Script(int code, const std::string& command, const std::string& script) {
+    Write("t.sh", script);
+    return Exits(code, command + " -- sh t.sh");
+  }
+  std::string Server(int code, const std::string& command, const std::string& script) {
+    Write("t.sh", script + "\necho ready; read never");
+    Write("s.txtpb", R"(cluster { programs { nodes: 1 command: "sh {{scenario}}/t.sh" } })");
+    return Exits(code, command + " s.txtpb --allow-programs");
+  }
+  std::string Fuzz(const std::string& race) { return Exits(1, "fuzz --shrink-events 1000000 -- ./races " + race); }
+};
+
+TEST_F(FlakyTests, TheExitStatusIsTheVerdict) {
+  Exits(0, "run -- true");
+  Exits(0, "run -- A='{{b' sh -c 'test \"$A\" = {{b'");
+  EXPECT_THAT(Script(1, "run", "exit 7"), AllOf(HasSubstr("exits with status 7"), HasSubstr(".seed -- sh t.sh")));
+  Script(0, "run", "sleep 9999 & sh -c 'kill -SEGV $$'; cat");
+  EXPECT_THAT(Exits(3, "run -- ./absent"), HasSubstr("no such program"));
+  EXPECT_THAT(Exits(3, "run quiet -- true"), HasSubstr("not both"));
+  EXPECT_THAT(Exits(0, "run -- quiet"), HasSubstr("election-safety"));
+}
+
+TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
+  EXPECT_THAT(Script(2, "run", "echo 'testing: warning: no tests to run'"), HasSubstr("ran no test"));
+  EXPECT_THAT(Script(2, "fuzz --runs 2", "echo fine; sleep 9999"), HasSubstr("did not end within 10m"));
+  Script(1, "run", "echo fine; sleep 100; exit 1");
+  Script(0, "run", "sleep 500");
+  EXPECT_THAT(Script(1, "fuzz --no-shrink", std::string(kOneInFour) + "sleep 9999; esac"), HasSubstr("hangs for 2m"));
+}
+
+TEST_F(FlakyTests, ATestChangesOnlyItsOwnCopyOfTheFolder) {
+  Write("data/a", "old\n");
+  Write("data/b", "old\n");
+  Script(0, "fuzz --runs 2", R"sh(set -e; if rmdir data; then exit 1; fi; echo new >>data/a; rm data/b; mv data/a data/c
+    test "$(echo data/* $(cat data/c))" = "data/c old new"; test ! -e data/b; test ! -e found)sh");
+  EXPECT_EQ(Read("data/a") + Read("data/b"), "old\nold\n");
+}
+
+TEST_F(FlakyTests, FindingsAreGroupedByTheFailedTest) {
+  for (const std::string form : {"--- FAIL: $t (0.0${id%%-*}s)", "[  FAILED  ] Shop.$t (3 ms)", "FAILED a.py::$t - $id",
+                                 "======\nFAIL: $t (a.A)"}) {
+    std::filesystem::remove_all(Path("found"));
+    Script(1, "fuzz --runs 16 --keep-going --no-shrink",
+           std::string("t=T1;") + kOneInFour + "t=T2; esac; echo \"" + form + "\"; exit 1");
+    EXPECT_EQ(std::distance(std::filesystem::directory_iterator(Path("found/violations")), {}), 2) << form;
+  }
+}
+
+TEST_F(FlakyTests, ARepeatedCommandJudgesTheEditedTest) {
+  Script(0, "fuzz --runs 2", "true");
+  Script(1, "fuzz --runs 2", "false");
+}
+
+TEST_F(FlakyTests, EachRaceShrinksToOneStallAndItsTwinHolds) {
+  for (const std::string race : {"lost_update", "lost_wake_up", "double_release", "early_publication"}) {
+    EXPECT_THAT(Fuzz(race), AllOf(HasSubstr("-> 1 stall,"), HasSubstr("(races.cc:"), HasSubstr("probably a race")))
+        << race;
+    Exits(0, "replay found/latest/smallest.seed --allow-programs");
+    Exits(0, "fuzz --runs 30 -- ./races " + race + " twin");
+  }
+}
+
+TEST_F(FlakyTests, ADeadlockSaysWhatEachThreadWaitsFor) {
+  EXPECT_THAT(
+      Fuzz("lock_order"),
+      AllOf(HasSubstr("thread 100 waits for the end of thread 101; thread 101 waits for a mutex that thread 102 holds"),
+            ContainsRegex("in thread 102: .*Transfer .races.cc:")));
+  EXPECT_THAT(Exits(0, "explain found/latest/smallest.seed --allow-programs"),
+              ContainsRegex("stalls thread 10. for .*Transfer"));
+}
+
+TEST_F(FlakyTests, ATightTimeoutIsToldFromARace) {
+  EXPECT_THAT(Fuzz("tight_timeout"), HasSubstr("a stall of 50ms is enough, and 20ms is not: look for a timeout"));
+}
+
+// A rebuild moves the listed stalls, as the dynamic loader does here.
+TEST_F(FlakyTests, OnlyARealFixIsOne) {
+  Script(1, "fuzz --shrink-events 1000000", "exec ./races lost_update");
+  const std::string replay = "replay found/latest/smallest.seed --allow-programs --expect holds --max-events 3000000";
+  Write("t.sh", "exec /lib64/ld-linux-x86-64.so.2 ./races lost_update");
+  EXPECT_THAT(Exits(1, replay), HasSubstr("DIVERGED"));
+  Write("t.sh", "sleep 9999");
+  EXPECT_THAT(Exits(2, replay), HasSubstr("UNDECIDED"));
+  Write("t.sh", "exec ./races lost_update twin");
+  EXPECT_THAT(Exits(0, replay), HasSubstr("FIXED"));
+}
+
+TEST_F(FlakyTests, SpinsEndAndRepeatAndAComputationIsNoSpin) {
+  Exits(0, "fuzz --runs 10 --recheck 100% -- ./races spins");
+  Exits(0, "run -- ./races counts_in_memory");
+}
+
+TEST_F(FlakyTests, AServerThatFailsEarlyUnderSomeSeedsIsAFinding) {
+  EXPECT_THAT(Server(1, "fuzz --no-shrink", std::string(kOneInFour) + "exit 1; esac"), HasSubstr("VIOLATED  no-crash"));
+  EXPECT_THAT(Server(3, "fuzz --no-shrink", "exit 1"), HasSubstr("at its first start"));
+}
+
+TEST_F(FlakyTests, AReportOfARaceIsAViolationAlthoughTheProgramGoesOn) {
+  const std::string report =
+      "echo 'WARNING: DATA RACE\nRead at 0x01 by goroutine 7:\n  main.f()\n    a.go:3\n=================='";
+  EXPECT_THAT(Server(1, "run", report), HasSubstr("| main.f() | a.go:3"));
+  EXPECT_THAT(Script(1, "run", report), HasSubstr("| main.f() | a.go:3"));
+  EXPECT_FALSE(tools::programs::SanitizerReports().Read("12:00:01 recovered: runtime error: index out of range"));
+}
+
+TEST_F(FlakyTests, ProgramsWithSanitizersRunAndTheirReportsAreViolations) {
+  Write("a.c", R"(#include <pthread.h>
+    #include <stdlib.h>
+    int x = 2147483647;
+    void* Add(void* unused) { ++x; return unused; }
+    int main(int count, char** words) {
+      if (count == 1) return 0;
+      pthread_t other;
+      pthread_create(&other, 0, Add, 0);
+      ++x;
+      pthread_join(other, 0);
+      ((volatile char*)malloc(1))[1] = 0;
+    })");
+  for (const std::string name : {"address", "thread", "undefined"}) {
+    ASSERT_EQ(harness::Shell("gcc -pthread -fsanitize=" + name + " " + Path("a.c") + " -o " + Path(name)).code, 0);
+    Exits(0, "run -- ./" + name);
+    Exits(1,
+          "run -- ./" + name + " wrong >report");  // the harness would take the quotation for a report about faultline
+    EXPECT_THAT(Read("report"), HasSubstr("prints a sanitizer's report")) << name;
+  }
+}
+
+TEST_F(FlakyTests, AssertionsReachJUnitAndACampaignCanRequireThem) {
+  const auto sometimes = [](const std::string& condition) {
+    return R"(echo '{"sometimes":"retries","condition":)" + condition + "}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT";
+  };
+  Server(0, "fuzz --runs 2 --junit a.xml", sometimes("false"));
+  EXPECT_THAT(Read("a.xml"), ContainsRegex("sometimes: retries[^<]*<skipped message=.never true"));
+  Exits(2, "merge found --require-assertions");
+  Server(2, "fuzz --runs 2 --junit a.xml --require-assertions", sometimes("false"));
+  EXPECT_THAT(Read("a.xml"), HasSubstr("<failure message=\"never true"));
+  Server(2, "fuzz --runs 2 --require-assertions", "");
+  Server(0, "fuzz --runs 2 --junit a.xml --require-assertions", sometimes("true"));
+  EXPECT_THAT(Read("a.xml"), Not(HasSubstr("never true")));
+}
+
+}  // namespace
+}  // namespace flaky_tests_test
