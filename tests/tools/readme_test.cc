@@ -105,8 +105,9 @@ std::vector<std::string> Pages() {
   }
   std::erase(pages, "docs/tutorial.md");  // it compiles code, so its own test plays it against an installation
   // These need servers, so tests/docs/guide.sh plays them.
-  for (const char* guide : {"docs/collectors/services.md", "docs/servers/own-server.md", "docs/servers/programs.md",
-                            "docs/servers/operating.md", "docs/servers/workloads.md", "docs/protocols/running.md"}) {
+  for (const char* guide : {"docs/collectors/services.md", "docs/guides/flaky-tests.md", "docs/servers/own-server.md",
+                            "docs/servers/programs.md", "docs/servers/operating.md", "docs/servers/workloads.md",
+                            "docs/protocols/running.md"}) {
     std::erase(pages, guide);
   }
   std::sort(pages.begin(), pages.end());

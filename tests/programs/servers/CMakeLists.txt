@@ -32,6 +32,7 @@ faultline_suite(servers)
 
 # The searches, which take many runs each.
 faultline_server_scripts(causes store)
+add_test(NAME server.flaky_tests COMMAND ${GUIDE} guides/flaky-tests ${FAULTLINE_PROGRAM} g++)
 add_test(NAME server.own_server COMMAND ${GUIDE} servers/own-server ${FAULTLINE_PROGRAM} redis-server python3)
 set_tests_properties(server.own_server PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 faultline_shipped_server(zookeeper.random zookeeper)
