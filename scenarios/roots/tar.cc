@@ -72,6 +72,11 @@ void ForEachBlock(const std::string& path, absl::FunctionRef<void(std::string_vi
   if (!file.eof()) throw BadInput("cannot read " + path + ": " + std::generic_category().message(errno));
 }
 
+std::string PaddingAfter(std::uint64_t size) {
+  std::string zeros((kTarBlockBytes - size % kTarBlockBytes) % kTarBlockBytes, '\0');
+  return zeros;
+}
+
 // One reader decompresses, and feeds the other. So the bytes between them can be counted and hashed.
 class TarReader {
  public:
@@ -115,10 +120,17 @@ class TarReader {
     TarReader& reader = *static_cast<TarReader*>(self);
     *bytes = reader.block_.data();
     const la_ssize_t size = archive_read_data(reader.raw_.get(), reader.block_.data(), kBlockBytes);
-    if (size <= 0) return size;
+    if (size <= 0) return size < 0 ? size : reader.Pad();
     reader.sum_.Add({reader.block_.data(), static_cast<std::size_t>(size)});
     reader.fed_ += static_cast<std::uint64_t>(size);
     return reader.fed_ > Store::kMostBytes ? ARCHIVE_FATAL : size;
+  }
+
+  // `umoci insert` ends a layer with its last file's last byte. Checksums tell that from a truncation.
+  la_ssize_t Pad() {
+    const std::size_t size = PaddingAfter(fed_).copy(block_.data(), kTarBlockBytes);
+    fed_ += size;
+    return static_cast<la_ssize_t>(size);
   }
 
   RootFile StoreFile(archive_entry* entry) {
@@ -157,11 +169,6 @@ class TarReader {
   std::uint64_t fed_ = 0;
   Archive raw_{archive_read_new(), archive_read_free}, tar_{archive_read_new(), archive_read_free};
 };
-
-std::string PaddingAfter(std::uint64_t size) {
-  std::string zeros((kTarBlockBytes - size % kTarBlockBytes) % kTarBlockBytes, '\0');
-  return zeros;
-}
 
 // GNU tar's manual, "Basic Tar Format". Each of libarchive's writers for tar would bring all of its other formats into
 // a static program, with libxml2 and ICU.

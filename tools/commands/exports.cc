@@ -85,7 +85,7 @@ Exports::Exports(ExportOptions options, std::vector<OutputFile> outputs, std::ve
 }
 
 absl::Status Exports::Prepare(const sim::Plan& plan) {
-  if (capture() == nullptr) return absl::OkStatus();
+  if (capture() == nullptr) return plan.programs ? CheckOutputs(outputs_, inputs_) : absl::OkStatus();
   if (!plan.programs) {
     return absl::InvalidArgumentError(FirstExport(options_) + ": " + plan.name +
                                       " runs no programs; --recording writes its events");

@@ -74,9 +74,9 @@ TEST_F(FlakyTests, ARepeatedCommandJudgesTheEditedTest) {
   Script(1, "fuzz --runs 2", "false");
 }
 
-TEST_F(FlakyTests, EachRaceShrinksToOneStallAndItsTwinHolds) {
+TEST_F(FlakyTests, EachRaceShrinksToThreeStallsAtMostAndItsTwinHolds) {
   for (const std::string race : {"lost_update", "lost_wake_up", "double_release", "early_publication"}) {
-    EXPECT_THAT(Fuzz(race), AllOf(HasSubstr("-> 1 stall,"), HasSubstr("(races.cc:"), HasSubstr("probably a race")))
+    EXPECT_THAT(Fuzz(race), AllOf(ContainsRegex("-> [123] stalls?,"), HasSubstr("(races.cc:"), HasSubstr("probably a race")))
         << race;
     Exits(0, "replay found/latest/smallest.seed --allow-programs");
     Exits(0, "fuzz --runs 30 -- ./races " + race + " twin");

@@ -103,6 +103,10 @@ TEST_F(Images, NamesThatLeaveTheRootAreRefused) {
   EXPECT_THAT(refusal({{"large", "", Member::kFile, std::uint64_t{17} << 30}}), HasSubstr("more than 16 GiB"));
 }
 
+TEST_F(Images, ALayerMayEndWithItsLastFile) {
+  EXPECT_EQ(FilesOf({Tar({{"a", "1"}}).substr(0, 513)}), (Files{{"/a", "1"}}));
+}
+
 TEST_F(Images, EveryTruncationAndAFlippedBitAreRefused) {
   const std::vector<Member> whole = SavedImage({Tar({{"a", std::string(700, 'a')}, {"b", "2"}})});
   for (std::size_t size = 0; size < whole[0].text.size(); size += 256) {

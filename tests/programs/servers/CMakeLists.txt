@@ -21,7 +21,8 @@ set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
 add_test(NAME server.programs_guide COMMAND ${GUIDE} servers/programs ${FAULTLINE_PROGRAM} etcd nats-server python3)
 add_test(NAME server.services_guide COMMAND ${GUIDE} collectors/services ${FAULTLINE_PROGRAM} node
   ${CMAKE_SOURCE_DIR}/build/services/ ${CMAKE_SOURCE_DIR}/docs/examples/services/)
-set_tests_properties(server.programs_guide server.services_guide PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+add_test(NAME server.flaky_tests COMMAND ${GUIDE} guides/flaky-tests ${FAULTLINE_PROGRAM} g++)
+set_tests_properties(server.programs_guide server.services_guide server.flaky_tests PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 foreach(property useless_subjects collector_configurations)
   add_test(NAME server.${property} COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
@@ -31,8 +32,7 @@ endforeach()
 faultline_suite(servers)
 
 # The searches, which take many runs each.
-faultline_server_scripts(causes store)
-add_test(NAME server.flaky_tests COMMAND ${GUIDE} guides/flaky-tests ${FAULTLINE_PROGRAM} g++)
+faultline_server_scripts(causes go_races store)
 add_test(NAME server.own_server COMMAND ${GUIDE} servers/own-server ${FAULTLINE_PROGRAM} redis-server python3)
 set_tests_properties(server.own_server PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 faultline_shipped_server(zookeeper.random zookeeper)
