@@ -187,8 +187,9 @@ std::vector<std::string> InputsOfPrograms(const LoadedScenario& scenario) {
   inputs.insert(inputs.end(), scenario.plan.programs->root_paths.begin(), scenario.plan.programs->root_paths.end());
   for (const sim::programs::MachinePlan& machine : scenario.plan.programs->machines) {
     for (const std::string& word : machine.command) {
-      std::string path =
-          Rebased(word.substr(word.find('=') + 1), sim::programs::kScenarioFolder, machine.scenario_folder);
+      const auto named = std::filesystem::path(machine.working_folder) / word.substr(word.find('=') + 1);
+      std::string path = Rebased(named.string(), sim::programs::kScenarioFolder, machine.scenario_folder);
+      if (std::error_code ignored; machine.is_test && !std::filesystem::is_regular_file(path, ignored)) continue;
       if (path.starts_with('/')) inputs.push_back(std::move(path));
     }
   }

@@ -359,8 +359,8 @@ absl::Status SaveSeedFile(const std::string& path, const SeedFile& file) {
 namespace {
 
 absl::Status ParseMessage(std::string_view text, const std::string& file, SeedFile& proto, Locations& where) {
-  const absl::Status parsed = Together(where, {ParseText(text, file, proto, where)});
-  const absl::Status format = CheckFormat(proto.format(), file);
+  absl::Status parsed = Together(where, {ParseText(text, file, proto, where)});
+  absl::Status format = CheckFormat(proto.format(), file);
   if (!parsed.ok() && proto.format() == 0) {
     return absl::InvalidArgumentError(std::string(parsed.message()) + "\n  want a seed file: `" + ProgramName() +
                                       " run SCENARIO --save FILE` writes one");

@@ -22,7 +22,7 @@ Manifest Cached(const std::string& identity, absl::FunctionRef<Manifest(Store&)>
 // Changes with the file.
 std::string StampOf(const std::string& path);
 
-// Each run loads its scenario again, so a process remembers what it has opened. An error begins with the name.
+// Each run loads its scenario again, so a process remembers its opened archives. An error begins with the name.
 template <class T>
 absl::StatusOr<std::shared_ptr<const T>> OpenOnce(const std::string& name, const std::string& key,
                                                   absl::FunctionRef<T()> open) try {

@@ -214,10 +214,12 @@ int BisectCode(const Replayed& replayed, ReplayExpect expect) {
 }
 
 // The commands that find the commit with the fix.
-std::string SinceWhen(const std::string& file) {
+std::string SinceWhen(const std::string& file, const std::vector<std::string>& replacements) {
+  std::string arguments = ShellQuoted(file);
+  for (const std::string& replacement : replacements) arguments += " --replace " + ShellQuoted(replacement);
   return "since when    git bisect start --term-old violated --term-new fixed HEAD COMMIT-THAT-VIOLATES\n"
          "              git bisect run sh -c " +
-         ShellQuoted("cmake --build build || exit 125; " + Suggest("replay") + " " + ShellQuoted(file) +
+         ShellQuoted("cmake --build build || exit 125; " + Suggest("replay") + " " + arguments +
                      " --bisect --expect violated") +
          "\n";
 }
@@ -519,7 +521,8 @@ void ReplaySession::PrintTotals() {
     line += "; " + Grouped(unexpected_) + " not as --expect " +
             (options_.expect == ReplayExpect::kHolds ? "holds" : "violated") + " wants";
   if (files == 0) line += "nothing ran";
-  Print(line + "\n" + (files == 1 ? debug_ : "") + (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_)));
+  Print(line + "\n" + (files == 1 ? debug_ : "") +
+        (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_, options_.replacements)));
 }
 
 int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_t from) {

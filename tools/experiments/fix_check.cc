@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
+#include "absl/strings/strip.h"
 #include "invariants/traits.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
@@ -96,6 +98,24 @@ bool MayHideViolation(const sim::Plan& plan, const sim::Report& report) {
          (sim::programs::IsLoneTest(plan) && report.outcome == sim::Outcome::kInconclusive);
 }
 
+// The recorded failure is that of an assertion which this run never states, or of a test that it skips.
+bool OmitsFailedCheck(const sim::Report& report, absl::string_view signature) {
+  const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
+  if (absl::ConsumePrefix(&signature, "fails its assertion \"")) {
+    return std::ranges::none_of(programs.assertions, [&](const auto& one) {
+      return absl::StartsWith(signature, one.first.second + '"') &&
+             (one.second.held > 0 || one.first.first != "always");
+    });
+  }
+  if (!absl::ConsumePrefix(&signature, "fails ")) return false;
+  const std::string test(signature);
+  const std::array skips{"--- SKIP: " + test + " ", "[  SKIPPED ] " + test + " ", test + " SKIPPED",
+                         test + " ... skipped"};
+  return std::ranges::any_of(programs.nodes, [&](const sim::programs::NodeReport& node) {
+    return std::ranges::any_of(skips, [&](const std::string& skip) { return absl::StrContains(node.log, skip); });
+  });
+}
+
 struct Trial {
   std::uint64_t cost = 0;
   bool recurs = false;
@@ -103,12 +123,16 @@ struct Trial {
   std::string doubt{};
   bool misses_trigger = false;
   bool may_hide_violation = false;
+  bool makes_failed_check = false;
 };
 
 class Checker {
  public:
-  Checker(const Experiment& experiment, std::string monitor, const RunBudget& budget)
-      : monitor_(std::move(monitor)), budget_(budget), forms_{Judging(experiment, monitor_)} {
+  Checker(const Experiment& experiment, const scenarios::Expected& recorded, const RunBudget& budget)
+      : monitor_(recorded.monitor),
+        signature_(recorded.signature),
+        budget_(budget),
+        forms_{Judging(experiment, monitor_)} {
     for (const std::chrono::seconds more : kMoreStorm) forms_.push_back(Extended(forms_.front(), more));
   }
 
@@ -175,6 +199,7 @@ class Checker {
     }
     Trial trial{.cost = CostOf(*report), .recurs = Recurs(*report, monitor_), .doubt = WhyUntested(*report, monitor_)};
     trial.may_hide_violation = MayHideViolation(forms_.front().scenario.plan, *report);
+    trial.makes_failed_check = !OmitsFailedCheck(*report, signature_);
     if (report->violation && (trial.recurs || report->known_gap.empty()))
       trial.violation = {report->seed, report->violation->monitor};
     return trial;
@@ -189,7 +214,7 @@ class Checker {
     });
   }
 
-  const std::string monitor_;
+  const std::string monitor_, signature_;
   const RunBudget& budget_;
   std::vector<Experiment> forms_;  // as saved, and then ever more extended
 };
@@ -200,12 +225,14 @@ class Checker {
 absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios::LoadedSeed& seed,
                                   const RunBudget& budget, const std::function<void(const FixCheck&)>& progress) {
   using Result = FixCheck::Result;
-  const fix_check::Checker checker(experiment, seed.expected.monitor, budget);
+  const fix_check::Checker checker(experiment, seed.expected, budget);
+  bool has_made_failed_check = false;
   FixCheck check{.needed = RunsToRuleOut(ShareOf(seed.rate) / 2)};
   RunFollowingSeeds(
       seed.seed, budget, [&](std::uint64_t other) { return checker.Try(other); },
       [&](fix_check::Trial trial) {
         ++check.seeds;
+        has_made_failed_check = has_made_failed_check || trial.makes_failed_check;
         check.spent += trial.cost;
         check.violated += trial.violation ? 1 : 0;
         check.untriggered += trial.misses_trigger && trial.doubt.empty() ? 1 : 0;
@@ -229,6 +256,12 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         return check.spent < budget.events &&
                (check.result == Result::kOutOfBudget || AreFewNearbySeeds(experiment, check.seeds, check.spent));
       });
+  // A released file has no `inputs`, and its program may state an assertion only when it fails.
+  if (check.result == Result::kFixed && !has_made_failed_check && !seed.platform.inputs().empty()) {
+    check.result = Result::kUntested;
+    check.held = 0;
+    check.doubt = "the test or assertion that failed no longer runs";
+  }
   // A file without a rate may be a released one, which has always passed beside other bugs.
   if (check.result == Result::kFixed && seed.rate.runs() > 0 &&
       check.violated * fix_check::kSeedsOfAnotherViolation >= check.seeds)

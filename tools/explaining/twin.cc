@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "protocols/core/text.h"
+#include "sim/programs/plan.h"
 
 namespace tools {
 namespace {
@@ -35,6 +36,14 @@ class TwinSearch {
       if (Holds(twin)) return twin;
     }
     return second_best_;
+  }
+
+  std::optional<Twin> WithoutStalls() {
+    if (!sim::programs::IsLoneTest(base_.scenario.plan)) return std::nullopt;
+    Twin twin{base_, std::nullopt, "without stalls"};
+    using sim::programs::StallList;
+    ListStalls(std::make_shared<StallList>(StallList{.seed = violated_.seed}), twin.experiment.scenario.plan);
+    return Holds(twin) ? std::optional(twin) : second_best_;
   }
 
   std::optional<Twin> WithoutARequest() {
@@ -98,6 +107,7 @@ class TwinSearch {
 std::optional<Twin> FindTwin(const Experiment& experiment, const sim::Report& violated, std::atomic<bool>* stop) {
   TwinSearch search(experiment, violated, stop);
   std::optional<Twin> twin = search.WithoutAFault();
+  if (!twin) twin = search.WithoutStalls();
   if (!twin) twin = search.WithoutARequest();
   if (!twin) twin = search.WithOtherChoices();
   return twin;

@@ -19,7 +19,9 @@ bool IsReportOfUbsan(const std::string& line) {
   if (words == std::string::npos) return false;
   const std::string place = line.substr(0, words);
   const std::string numbers = place.substr(place.find_last_not_of("0123456789:") + 1);
-  return numbers.starts_with(':') && std::ranges::count(numbers, ':') == 2 && !absl::StrContains(place, ": ");
+  const std::string name = place.substr(place.rfind(' ') + 1);  // it may follow an unfinished line
+  return numbers.starts_with(':') && std::ranges::count(numbers, ':') == 2 &&
+         name.find_first_of("./") != std::string::npos;
 }
 
 bool BeginsReport(const std::string& line) {

@@ -10,7 +10,7 @@
 #include <string_view>
 #include <vector>
 
-struct cs_insn;
+struct cs_insn;  // NOLINT(readability-identifier-naming): Capstone's name
 
 namespace sim::programs {
 

@@ -51,6 +51,32 @@ TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
   EXPECT_THAT(Script(1, "fuzz --no-shrink", std::string(kOneInFour) + "sleep 9999; esac"), HasSubstr("hangs for 2m"));
 }
 
+TEST_F(FlakyTests, VariablesAreNoCommandAndNoOutputReplacesTheTest) {
+  Exits(3, "run -- A=1");
+  Exits(3, "run -- A=1 ./absent");
+  Exits(0, "run -- PATH=. races lost_update twin");
+  EXPECT_THAT(Exits(3, "run --save races -- A=1 ./races"), HasSubstr("that is the input"));
+  EXPECT_THAT(Script(3, "run --save t.sh", "true"), HasSubstr("that is the input"));
+}
+
+TEST_F(FlakyTests, SkippedTestsDoNotHold) {
+  Script(2, "run", "echo '--- SKIP: TestA (0.00s)'");
+  Script(2, "run", "echo 'Ran 2 tests in 0.1s\n\nOK (skipped=2)'");
+  Script(0, "run", "echo 'Ran 2 tests in 0.1s\n\nOK (skipped=1)'");
+  Script(2, "run", "echo '==== 1 deselected in 0.01s ===='; exit 5");
+  Script(0, "run", "echo '==== 1 passed, 1 skipped in 0.01s ===='");
+}
+
+TEST_F(FlakyTests, ACheckThatNoLongerRunsIsNotFixed) {
+  const std::string replay = "replay x.seed --allow-programs --expect holds --max-events 1500000";
+  Script(1, "run --save x.seed", "echo '--- FAIL: TestA (0s)'; exit 1");
+  Write("t.sh", "echo '--- SKIP: TestA (0s)\n--- PASS: TestB (0s)'");
+  EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
+  Script(1, "run --save x.seed", R"(echo '{"always":"right","condition":false}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT)");
+  Write("t.sh", "true");
+  EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
+}
+
 TEST_F(FlakyTests, ATestChangesOnlyItsOwnCopyOfTheFolder) {
   Write("data/a", "old\n");
   Write("data/b", "old\n");
@@ -76,7 +102,8 @@ TEST_F(FlakyTests, ARepeatedCommandJudgesTheEditedTest) {
 
 TEST_F(FlakyTests, EachRaceShrinksToThreeStallsAtMostAndItsTwinHolds) {
   for (const std::string race : {"lost_update", "lost_wake_up", "double_release", "early_publication"}) {
-    EXPECT_THAT(Fuzz(race), AllOf(ContainsRegex("-> [123] stalls?,"), HasSubstr("(races.cc:"), HasSubstr("probably a race")))
+    EXPECT_THAT(Fuzz(race),
+                AllOf(ContainsRegex("-> [123] stalls?,"), HasSubstr("(races.cc:"), HasSubstr("probably a race")))
         << race;
     Exits(0, "replay found/latest/smallest.seed --allow-programs");
     Exits(0, "fuzz --runs 30 -- ./races " + race + " twin");
@@ -123,6 +150,7 @@ TEST_F(FlakyTests, AReportOfARaceIsAViolationAlthoughTheProgramGoesOn) {
       "echo 'WARNING: DATA RACE\nRead at 0x01 by goroutine 7:\n  main.f()\n    a.go:3\n=================='";
   EXPECT_THAT(Server(1, "run", report), HasSubstr("| main.f() | a.go:3"));
   EXPECT_THAT(Script(1, "run", report), HasSubstr("| main.f() | a.go:3"));
+  EXPECT_TRUE(tools::programs::SanitizerReports().Read("test add: u.c:2:72: runtime error: overflow"));
   EXPECT_FALSE(tools::programs::SanitizerReports().Read("12:00:01 recovered: runtime error: index out of range"));
 }
 

@@ -19,6 +19,7 @@ constexpr core::RequestId kTheLoneTest{core::ClientId{0}, 1};
 constexpr core::Duration kPatienceWithTests = std::chrono::minutes(1);
 constexpr int kTimesOfControlRun = 5;  // with stalls, and then again without them
 constexpr std::uint64_t kControlRuns = 3;
+constexpr int kStatusWithoutTests = 5;  // pytest's manual, "Exit codes"
 
 std::string ActivitiesOf(const std::vector<sim::programs::ThreadState>& threads) {
   constexpr std::size_t kMostThreads = 32;
@@ -56,6 +57,9 @@ class LoneTest final : public Program {
     const std::string exits = WordsOf(acts::Exits{ending.exit});
     if (reports_.has_begun()) {
       ReportSanitizer();
+    } else if (output_.has_found_no_test && !output_.has_passed_a_test &&
+               (StatusOf(ending.exit) == 0 || StatusOf(ending.exit) == kStatusWithoutTests)) {
+      setup_.evidence.Failed(kTheLoneTest, "command ran no test");
     } else if (StatusOf(ending.exit) != 0) {
       const std::string& name = output_.failed.first().empty() ? output_.running : output_.failed.first();
       std::string what = name.empty() ? "fails its test: it " + exits : "fails the test " + name + ": it " + exits;
@@ -67,8 +71,6 @@ class LoneTest final : public Program {
           output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
       const std::string unnamed = ending.log.lines.empty() ? exits : exits + ": " + words;
       Fail(what, exits, {.signature = name.empty() ? unnamed : "fails " + name, .exit_status = StatusOf(ending.exit)});
-    } else if (output_.has_found_no_test && !output_.has_passed_a_test) {
-      setup_.evidence.Failed(kTheLoneTest, "command ran no test");
     } else {
       host().Announce(facts::AssertionHeld{});
       setup_.evidence.Acknowledged(kTheLoneTest);

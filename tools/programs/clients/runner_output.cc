@@ -1,9 +1,11 @@
 #include "tools/programs/clients/runner_output.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "sim/pattern.h"
 #include "tools/programs/console.h"
 
 namespace tools::programs {
@@ -34,8 +36,13 @@ void RunnerOutput::Read(const std::string& printed) {
 
   if (begins({"[ RUN      ] ", "=== RUN "})) running = line.substr(line.rfind(' ') + 1);
   if (begins({"[       OK ] ", "[  FAILED  ] ", "[  SKIPPED ] ", "--- "})) running.clear();
-  if (begins({"testing: warning: no tests to run", "[  PASSED  ] 0 tests", "Ran 0 tests"})) has_found_no_test = true;
-  if (begins({"[       OK ] ", "--- PASS"})) has_passed_a_test = true;
+  const auto counts = [&](const char* word) { return sim::MatchesPattern(std::string(word) + "* in *.*s", line); };
+  if (line.starts_with("Ran ")) tests_of_unittest_ = line.substr(4, line.find(' ', 4) - 4);
+  if (begins({"testing: warning: no tests to run", "[  PASSED  ] 0 tests", "Ran 0 tests", "--- SKIP"}) ||
+      line == "OK (skipped=" + tests_of_unittest_ + ")" ||
+      (begins({"=="}) && (counts(" no tests ran") || counts(" skipped") || counts(" deselected"))))
+    has_found_no_test = true;
+  if (begins({"[       OK ] ", "--- PASS"}) || (begins({"=="}) && counts(" passed"))) has_passed_a_test = true;
 
   // Go's last message of a test is that of its failure. The messages follow the verdict, or with -test.v precede it.
   const std::string quoted = " | " + Excerpt(std::string(absl::StripAsciiWhitespace(line)), kLongestLine);

@@ -21,7 +21,8 @@ struct RunnerOutput {
  private:
   void ReadGoroutines(const std::string& line);
 
-  std::string goroutine_;  // its state, until its stack shows a line of the program
+  std::string goroutine_;          // its state, until its stack shows a line of the program
+  std::string tests_of_unittest_;  // their number
   int lines_to_quote_ = 0;
   bool is_reason_final_ = false;
 };

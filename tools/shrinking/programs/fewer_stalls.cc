@@ -1,6 +1,7 @@
 #include "tools/shrinking/programs/fewer_stalls.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "protocols/core/check.h"
 
@@ -62,7 +63,7 @@ List Fewer(List list, Trials trials) {
     if (piece == 1 && list.size() == before) break;
     piece = (std::min(piece, list.size()) + 1) / 2;
   }
-  // Stalls may cancel one another, so one alone may do what no removal of a neighbour allows.
+  // Stalls may cancel one another, so one alone may suffice although none can be removed singly.
   for (std::size_t i = 0; list.size() > 2 && list.size() <= sim::programs::StallList::kMostTold && i < list.size(); ++i)
     Try({list[i]}, trials, list);
   return list;
