@@ -64,9 +64,9 @@ void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
   if (threads.stall().empty()) threads.set_stall(stall);
 }
 
-// Both kinds cut the answered requests, and stops at locks double the cost of a run. So few runs of servers have them.
+// Both kinds cut the answered requests, and stops at locks make a run four times as costly. So few runs have them.
 void DrawRareStalls(Stream draw, faultline::scenarios::Threads& threads) {
-  const bool are_long = draw.Chance(25), are_at_locks = draw.Chance(8);
+  const bool are_long = draw.Chance(25), are_at_locks = draw.Chance(3);
   if (are_long && threads.stall() == "2%" && threads.stall_time().empty()) threads.set_stall_time("1ms..200ms");
   if (are_at_locks && threads.stall_at_locks().empty()) threads.set_stall_at_locks("1%");
 }

@@ -90,7 +90,8 @@ TEST(Supervision, AnUnknownCallALoopAndTheBudgetAreUnsupported) {
     return AllOf(StartsWith("inconclusive: unsupported: n0"), HasSubstr(why));
   };
   EXPECT_THAT(Verdict(Trial{Command("unknown_call")}.Run()), unsupported("lookup_dcookie"));
-  EXPECT_THAT(Verdict(Trial{Command("spin")}.Run()), unsupported("without"));
+  EXPECT_THAT(Verdict(Trial{Command("count")}.Run()), unsupported("without"));
+  EXPECT_THAT(Verdict(Trial{Command("spin")}.Run()), StartsWith("inconclusive: no read was acknowledged"));
   EXPECT_THAT(Verdict(Trial{Command("clock"), "", "", {"run.max_calls=10"}}.Run()), unsupported("run.max_calls"));
 }
 

@@ -168,6 +168,7 @@ int main(int argc, char** argv) {
   if (strcmp(role, "clock") == 0) PrintClocks();
   if (strcmp(role, "unknown_call") == 0) syscall(SYS_lookup_dcookie, 0, 0, 0);
   for (const volatile bool spins = strcmp(role, "spin") == 0; spins;) continue;
+  for (volatile unsigned long rounds = strcmp(role, "count") == 0 ? 1 : 0; rounds != 0;) rounds = rounds + 1;
   fputs("no such role\n", stderr);
   return 2;
 }
