@@ -47,7 +47,7 @@ absl::StatusOr<StallList> ParseStalls(const faultline::scenarios::Stalls& stored
 
 std::vector<std::string> StallLines(const faultline::scenarios::SeedFile& file) {
   // Linux takes the processor from a thread for a few milliseconds at a time, and timeouts are seldom that short.
-  constexpr core::Duration kUsualWait = std::chrono::milliseconds(5);
+  constexpr core::Duration kUsualWait = std::chrono::milliseconds(5), kShortestTimeout = std::chrono::milliseconds(1);
   constexpr std::size_t kFewStalls = 3;  // many of them may need their lengths only to keep their order
   const absl::StatusOr<StallList> list = ParseStalls(file.stalls());
   if (!list.ok() || file.stalls().seed() != file.seed()) return {};
@@ -62,7 +62,8 @@ std::vector<std::string> StallLines(const faultline::scenarios::SeedFile& file) 
   std::string need = (list->stalls.size() == 1 ? "a stall of " : "stalls of up to ") +
                      core::FormatDuration(longest.length) + (list->stalls.size() == 1 ? " is" : " are") + " enough";
   if (longest.too_short > core::Duration{}) need += ", and " + core::FormatDuration(longest.too_short) + " is not";
-  if (longest.length <= kUsualWait) need += ": probably a race";
+  if (longest.length <= kUsualWait)
+    need += longest.too_short < kShortestTimeout ? ": probably a race" : ": a race, or a very tight timeout";
   if (longest.too_short >= kUsualWait && list->stalls.size() <= kFewStalls)
     need += ": look for a timeout or a sleep of about that length";
   lines.push_back(need);

@@ -66,7 +66,7 @@ void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
 
 // Both kinds cut the answered requests, and stops at locks make a run four times as costly. So few runs have them.
 void DrawRareStalls(Stream draw, faultline::scenarios::Threads& threads) {
-  const bool are_long = draw.Chance(25), are_at_locks = draw.Chance(3);
+  const bool are_at_locks = draw.Chance(3), are_long = draw.Chance(25);
   if (are_long && threads.stall() == "2%" && threads.stall_time().empty()) threads.set_stall_time("1ms..200ms");
   if (are_at_locks && threads.stall_at_locks().empty()) threads.set_stall_at_locks("1%");
 }

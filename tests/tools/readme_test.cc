@@ -107,7 +107,7 @@ std::vector<std::string> Pages() {
   // These need servers, so tests/docs/guide.sh plays them.
   for (const char* guide : {"docs/collectors/services.md", "docs/guides/flaky-tests.md", "docs/servers/own-server.md",
                             "docs/servers/programs.md", "docs/servers/operating.md", "docs/servers/workloads.md",
-                            "docs/protocols/running.md"}) {
+                            "docs/servers/packs.md", "docs/protocols/running.md"}) {
     std::erase(pages, guide);
   }
   std::sort(pages.begin(), pages.end());

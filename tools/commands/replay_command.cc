@@ -606,7 +606,6 @@ void DescribeReplay(Command& command) {
   command.SetFooter(
       "Examples:\n"
       "  faultline replay first.seed\n"
-      "  faultline replay first.pack --allow-programs --replace build/server --expect holds\n"
       "  faultline replay tests/seeds --expect holds --allow-empty");
 }
 REGISTER_COMMAND(20, "replay", "Repeat recorded runs and compare the results", DescribeReplay);

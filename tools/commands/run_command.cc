@@ -582,7 +582,6 @@ void DescribeRun(Command& command) {
       "With --margin the exit status is 0 if any invariant was checked, even if some broke.\n"
       "Examples:\n"
       "  faultline run flagship --seed 42\n"
-      "  faultline run --seed 7 -- ./queue_test\n"
       "  faultline run leader_crash --seeds 1..100 --set cluster.nodes=7 --save first.seed");
 }
 REGISTER_COMMAND(10, "run", "Run a scenario and check every invariant on every step", DescribeRun);
