@@ -82,12 +82,13 @@ std::string FunctionAt(Dwfl_Module* module, Dwarf_Addr place) {
 
 bool IsSourceOfSystem(const std::string& file) {
   const auto has = [&](const char* part) { return absl::StrContains(file, part); };
-  return has("/c++/") || has("/libsanitizer/") || (file.ends_with(".go") && (has("src/sync/") || has("src/internal/")));
+  return has("/c++/") || has("/libsanitizer/") ||
+         (file.ends_with(".go") && (has("src/sync/") || has("src/internal/") || has("src/time/")));
 }
 
 bool IsFunctionOfSystem(const std::string& name) {
-  constexpr std::array kBeginnings{"__",  "_start", "runtime.", "sync.", "sync/",    "internal/", "syscall.",
-                                   "os.", "fmt.",   "log.",     "time.", "testing.", "testing::"};
+  constexpr std::array kBeginnings{"__",       "_start", "runtime.", "runtime/", "sync.", "sync/",    "internal/",
+                                   "syscall.", "os.",    "fmt.",     "log.",     "time.", "testing.", "testing::"};
   return std::ranges::any_of(kBeginnings, [&](const char* beginning) { return name.starts_with(beginning); });
 }
 
@@ -141,11 +142,12 @@ bool IsLibraryOfSystem(Dwfl_Module* module) {
 
 std::string NameFrames(Dwfl* session, const std::vector<Dwarf_Addr>& places) {
   std::vector<std::string> own;
-  std::string callee;
+  std::string innermost, callee;
   for (std::size_t i = 0; i < places.size() && own.size() < kMostNamedFrames; ++i) {
     Dwfl_Module* const module = dwfl_addrmodule(session, places[i]);
     const std::string name = module == nullptr ? "" : FunctionAt(module, places[i]);
     if (name.empty()) continue;
+    if (innermost.empty()) innermost = name;
     const bool is_of_system = IsFunctionOfSystem(name) || IsLibraryOfSystem(module);
     const std::string line = is_of_system ? "" : LineAt(module, places[i]);
     // A lambda is often inlined into a template of the standard library.
@@ -157,6 +159,7 @@ std::string NameFrames(Dwfl* session, const std::vector<Dwarf_Addr>& places) {
       callee = name;
     }
   }
+  if (own.empty()) return innermost;
   if (!callee.empty()) own.insert(own.begin(), callee);
   return absl::StrJoin(own, " < ");
 }
