@@ -64,11 +64,10 @@ void DrawThreads(Stream draw, faultline::scenarios::Threads& threads) {
   if (threads.stall().empty()) threads.set_stall(stall);
 }
 
-// Both kinds cut the answered requests, and stops at locks make a run four times as costly. So few runs have them.
-void DrawRareStalls(Stream draw, faultline::scenarios::Threads& threads) {
-  const bool are_at_locks = draw.Chance(3), are_long = draw.Chance(25);
-  if (are_long && threads.stall() == "2%" && threads.stall_time().empty()) threads.set_stall_time("1ms..200ms");
-  if (are_at_locks && threads.stall_at_locks().empty()) threads.set_stall_at_locks("1%");
+// They cut the answered requests, so they are rare. Stalls at locks make a server's run five times as costly, so a
+// scenario has to ask for those.
+void DrawLongStalls(Stream draw, faultline::scenarios::Threads& threads) {
+  if (draw.Chance(25) && threads.stall() == "2%" && threads.stall_time().empty()) threads.set_stall_time("1ms..200ms");
 }
 
 // Short stalls find races, and long ones find tight timeouts. Few of them leave the rest of a run as usual.
@@ -195,7 +194,7 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
   DrawMembers(chooser, cluster);
   DrawProgramHardware(Stream(chooser, "hardware"), cluster);
   DrawThreads(Stream(chooser, "threads"), *cluster.mutable_threads());
-  DrawRareStalls(Stream(chooser, "rare stalls"), *cluster.mutable_threads());
+  DrawLongStalls(Stream(chooser, "rare stalls"), *cluster.mutable_threads());
   DrawKernel(Stream(chooser, "kernel"), *cluster.mutable_kernel());
   if (scenario.workload().has_test()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_test());
   if (scenario.workload().has_client()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_client());
