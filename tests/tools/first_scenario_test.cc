@@ -229,12 +229,13 @@ TEST_F(FirstScenario, ASettingIsBlamedOnlyIfItIsTheCause) {
 // --- CI ---
 
 // The commands of the manual and of the workflow, with a few runs in place of minutes.
+// The recipes take their seeds from the date, which must not decide this test.
 TEST_F(FirstScenario, TheRecipesForCiFuzzFromTheFirstDay) {
   const auto play = [this](const std::string& page, const std::string& pick) {
-    return harness::Shell("cd " + path().string() +
-                          " && rm -rf found && export PROGRAM=" FAULTLINE_PROGRAM " && sed -n '" + pick +
-                          "' " FAULTLINE_SOURCE_DIR "/docs/" + page +
-                          " | sed 's/--for [0-9a-z]*/--runs 3/; s/faultline /$PROGRAM /g' | sh -e");
+    return harness::Shell(
+        "cd " + path().string() + " && rm -rf found && export PROGRAM=" FAULTLINE_PROGRAM " && sed -n '" + pick +
+        "' " FAULTLINE_SOURCE_DIR "/docs/" + page +
+        " | sed 's/--for [0-9a-z]*/--runs 3/; s/$(date[^)]*)/20270101/g; s/faultline /$PROGRAM /g' | sh -e");
   };
   const auto both = [&](int code, const std::string& said) {
     for (const harness::Result& result : {play("guides/ci.md", "/^faultline replay tests/p"),
