@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "google/protobuf/io/coded_stream.h"
+#include "protocols/core/check.h"
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
@@ -106,7 +107,7 @@ const Span& RestOf(const GeneratedSpan& span) {
   PutTime(Span::kEndTimeUnixNanoFieldNumber, span.end_nanos, out);
   if (span.details == 0 && !span.failed) return {buffer.data(), out};
   buffer.resize(static_cast<std::size_t>(out - buffer.data()));
-  RestOf(span).AppendToString(&buffer);
+  CHECK(RestOf(span).AppendToString(&buffer));
   return buffer;
 }
 

@@ -8,6 +8,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_replace.h"
 #include "google/protobuf/unknown_field_set.h"
+#include "protocols/core/check.h"
 #include "protocols/tracing/otlp_http.h"
 
 namespace tools::programs::grpc {
@@ -38,7 +39,7 @@ const UnknownField* LastField(const UnknownFieldSet& fields, int number, Unknown
 
 std::string Serialized(const UnknownFieldSet& fields) {
   std::string bytes;
-  fields.SerializeToString(&bytes);
+  CHECK(fields.SerializeToString(&bytes));
   return bytes;
 }
 
