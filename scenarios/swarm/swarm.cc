@@ -481,7 +481,8 @@ void Swarm::DrawRun() {
     run.mutable_quiet()->set_lasts(RangeText(quiet_lasts / 4, quiet_lasts));
     run.mutable_quiet()->MergeFrom(given_.run().quiet());
   }
-  if (run.settle().empty()) run.set_settle(std::to_string(timeouts) + " timeouts");
+  // The timeouts and the load of an explored scenario were not drawn to suit that time, so it keeps its default.
+  if (run.settle().empty() && !given_.swarm().explore()) run.set_settle(std::to_string(timeouts) + " timeouts");
   if (run.core().empty()) run.set_core(quorum ? "quorum" : "all");
   if (run.order().empty() && order == 2) run.set_order("random");
   if (run.order().empty() && order == 3) run.set_order("pct " + std::to_string(depth));

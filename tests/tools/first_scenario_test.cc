@@ -226,6 +226,10 @@ TEST_F(FirstScenario, ASettingIsBlamedOnlyIfItIsTheCause) {
               AllOf(HasSubstr("crashed with"), Not(HasSubstr("cluster.network.loss"))));
 }
 
+TEST_F(FirstScenario, AnExploredRunGetsTheTimeToSettleThatItNeeds) {
+  Exits(0, "fuzz first.txtpb --explore --seed 20270102000002 --runs 1");
+}
+
 // --- CI ---
 
 // The commands of the manual and of the workflow, with a few runs in place of minutes.
