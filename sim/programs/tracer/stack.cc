@@ -18,6 +18,7 @@ std::string sim::programs::DescribeStack(Cpu& /*thread*/, const user_regs_struct
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "sim/programs/tracer/elfutils_192.h"
 
 namespace sim::programs {
 namespace {
@@ -58,11 +59,13 @@ int AddFrame(Dwfl_Frame* frame, void* unwinding) {
   return DWARF_CB_OK;
 }
 
-// Without its parameters, its template arguments and its version.
+// Without its parameters, its template arguments and its version. A Go package from a host loses its path.
 std::string FunctionAt(Dwfl_Module* module, Dwarf_Addr place) {
   const char* const symbol = dwfl_module_addrname(module, place);
   std::string name = symbol == nullptr ? "" : symbol;
   name = name.substr(0, name.find('@'));
+  const std::size_t slash = name.rfind('/', name.find_first_of("(["));
+  if (slash != std::string::npos && name.find('.') < name.find('/')) return name.substr(slash + 1);
   if (!name.starts_with("_Z")) return name;
   const std::unique_ptr<char, void (*)(void*)> whole(abi::__cxa_demangle(name.c_str(), nullptr, nullptr, nullptr),
                                                      std::free);
