@@ -31,10 +31,26 @@ constexpr std::array kMeetingFunctions{"pthread_mutex_",
                                        "sync/atomic.",
                                        "internal/sync.",
                                        "time.Sleep"};
-constexpr std::array kSparedFunctions{
-    "runtime.",   "runtime/",   "internal/runtime/", "internal/poll.", "internal/godebug.", "syscall.", "testing.",
-    "os.",        "fmt.",       "reflect.",          "sync.(*Pool)",   "sync.(*pool",       "__tsan",   "__interceptor",
-    "_ZN6__tsan", "_ZN6__asan", "_ZN11__sanitizer"};
+constexpr std::array kSparedFunctions{"runtime.",
+                                      "runtime/",
+                                      "internal/runtime/",
+                                      "internal/poll.",
+                                      "internal/godebug.",
+                                      "syscall.",
+                                      "testing.",
+                                      "os.",
+                                      "fmt.",
+                                      "reflect.",
+                                      "sync.(*Pool)",
+                                      "sync.(*pool",
+                                      "sync.(*Map)",
+                                      "internal/sync.(*HashTrieMap",
+                                      "internal/sync.(*entry",
+                                      "__tsan",
+                                      "__interceptor",
+                                      "_ZN6__tsan",
+                                      "_ZN6__asan",
+                                      "_ZN11__sanitizer"};
 
 bool BeginsWithAny(const std::string& name, std::span<const char* const> beginnings) {
   return std::ranges::any_of(beginnings, [&](const char* beginning) { return name.starts_with(beginning); });
