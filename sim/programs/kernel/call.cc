@@ -19,7 +19,10 @@ namespace {
 // Timeouts end at a tick, as in a kernel with HZ=1000 and no high-resolution timers (time(7)). Runtimes that poll with
 // shorter sleeps would otherwise spend most of their calls on that.
 using Tick = std::chrono::milliseconds;
-constexpr std::uint64_t kFreeEmptyPolls = 100;  // in a row
+// A test may measure or order its short sleeps, so it gets Linux's default timer slack (PR_SET_TIMERSLACK(2const)).
+using TickOfTest = std::chrono::duration<std::int64_t, std::ratio<50, 1'000'000>>;
+constexpr std::uint64_t kMostFineTimeouts = 10'000;  // of one thread, which would otherwise make a hang costly
+constexpr std::uint64_t kFreeEmptyPolls = 100;       // in a row
 
 CallTable MakeCallTable() {
   CallTable table{};
@@ -55,7 +58,11 @@ File& Call::FileAt(std::size_t argument) {
 void Call::SetTimeout(Duration timeout) {
   if (deadline_ != kNever || timeout == kNever) return;
   deadline_ = context.now + std::max(timeout, Duration{});
-  if (timeout > Duration{}) slack_ = std::chrono::ceil<Tick>(deadline_) - deadline_;
+  if (timeout <= Duration{}) return;
+  short_timeouts_ += timeout < Tick(1) ? 1 : 0;
+  // The shortest timeout asks for a whole tick.
+  const bool is_fine = kernel.plan.is_test && timeout > Duration(1) && short_timeouts_ <= kMostFineTimeouts;
+  slack_ = (is_fine ? std::chrono::ceil<TickOfTest>(deadline_) : std::chrono::ceil<Tick>(deadline_)) - deadline_;
 }
 
 void Call::SetWallDeadline(Duration wall) {
@@ -64,6 +71,8 @@ void Call::SetWallDeadline(Duration wall) {
   deadline_ += context.wall_offset;
   on_wall_clock_ = true;
 }
+
+bool Call::keeps_polling() const { return empty_polls_ > kFreeEmptyPolls; }
 
 Duration Call::deadline() const { return deadline_ + slack_ - (on_wall_clock_ ? context.wall_offset : Duration{}); }
 

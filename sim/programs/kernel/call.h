@@ -45,6 +45,7 @@ class Call {
   void SetWallDeadline(Duration wall);
   [[nodiscard]] Duration deadline() const;
   [[nodiscard]] bool timed_out() const { return context.now >= deadline(); }
+  [[nodiscard]] bool keeps_polling() const;  // its last calls were many polls that found nothing
   [[nodiscard]] Duration remaining() const;
 
   // Each attempt names its watches anew. Add POLLERR and POLLHUP to `events` if they end the wait.
@@ -100,8 +101,9 @@ class Call {
   bool watches_all_ = false;
   bool woken_ = false;
   bool interruptible_ = false;
-  bool is_empty_poll_ = false;     // it had no time to wait, and found nothing at first
-  std::uint64_t empty_polls_ = 0;  // since the thread last did anything else
+  bool is_empty_poll_ = false;        // it had no time to wait, and found nothing at first
+  std::uint64_t short_timeouts_ = 0;  // of less than a tick, so far
+  std::uint64_t empty_polls_ = 0;     // since the thread last did anything else
   std::uint64_t seen_changes_ = 0;
 };
 
