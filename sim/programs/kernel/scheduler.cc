@@ -265,6 +265,7 @@ class ScheduledMachine final : public Machine {
     }
     Charge(thread, kCallCost + stop.elapsed);
     ++context_.calls;
+    stalls_.RestIfBusy(thread, stop);
     if (stop.kind != Stop::Kind::kCall) return Rest(thread, stop.kind);
     thread.spins = 0;
     if (stop.fault != 0) {
@@ -281,8 +282,8 @@ class ScheduledMachine final : public Machine {
   // The longer a thread has spun, the longer it waits before it looks again.
   void Rest(Thread& thread, Stop::Kind kind) {
     thread.is_spinning = kind == Stop::Kind::kSpin;
-    thread.stalled_until =
-        context_.now + std::min(++thread.spins * (thread.is_spinning ? kRestPerSpin : kRestPerPause), kLongestRest);
+    const Duration rest = std::min(++thread.spins * (thread.is_spinning ? kRestPerSpin : kRestPerPause), kLongestRest);
+    thread.stalled_until = std::max(thread.stalled_until, context_.now + rest);
   }
 
   void Charge(Thread& thread, Duration length) {

@@ -62,12 +62,30 @@ bool Stalls::AtLock(Thread& thread, const Stop& stop) {
   return Begin(thread, stall, true);
 }
 
+// Such loops cost more real time than they take simulated time. During a stall the rests double, and end with it.
+// The stored runs of servers depend on the pace of their readings and polls.
+void Stalls::RestIfBusy(Thread& thread, const Stop& stop) {
+  constexpr std::uint32_t kFreeStops = 8, kMostDoublings = 16, kFreeWatches = 20'000;
+  constexpr Duration kReadingsOfAWait = std::chrono::microseconds(20), kFirstRest = std::chrono::microseconds(20);
+  constexpr Duration kRestOfLongWatch = std::chrono::milliseconds(1);
+  const bool watches_clock = plan_.is_test && stop.number == SYS_clock_gettime && stop.elapsed >= kReadingsOfAWait;
+  const Duration now = thread.call.context.now;
+  if (watches_clock && ++watches_ > kFreeWatches) thread.stalled_until = now + kRestOfLongWatch;
+  const bool polls = plan_.is_test && (stop.number == SYS_sched_yield || thread.call.keeps_polling());
+  if ((stop.kind != Stop::Kind::kSpin && !watches_clock && !polls) || now >= last_end_ || ++busy_stops_ < kFreeStops)
+    return;
+  thread.stalled_until =
+      std::min(last_end_, now + kFirstRest * (1 << std::min(busy_stops_ - kFreeStops, kMostDoublings)));
+}
+
 bool Stalls::Begin(Thread& thread, const Stall& drawn, bool is_at_lock) {
   const auto listed = listed_.find(drawn.key());
   const Stall& stall = listed == listed_.end() ? drawn : *listed->second;
   if (have_ended_ || stall.length == Duration{} || (plan_.threads.listed && listed == listed_.end())) return false;
   if (is_at_lock) thread.cpu->Advance(stall.steps);
   thread.stalled_until = thread.call.context.now + stall.length;
+  last_end_ = std::max(last_end_, thread.stalled_until);
+  busy_stops_ = 0;
   ++count_;
   thread.call.context.hardware.Stalled(stall, thread.id, [&] { return thread.cpu->Whereabouts(); });
   return true;

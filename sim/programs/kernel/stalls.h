@@ -24,6 +24,10 @@ class Stalls {
   bool AfterCall(Thread& thread, Result result);
   bool AtLock(Thread& thread, const Stop& stop);
 
+  // Lets a thread rest if it keeps spinning, yielding, polling or watching the clock while another one stalls.
+  // So does one of a test that has watched the clock for long.
+  void RestIfBusy(Thread& thread, const Stop& stop);
+
   void End() { have_ended_ = true; }
   [[nodiscard]] std::uint64_t count() const { return count_; }
 
@@ -34,6 +38,9 @@ class Stalls {
   const MachinePlan& plan_;
   std::map<decltype(Stall().key()), const Stall*> listed_;
   std::map<std::uint64_t, std::uint32_t> passes_;  // of the points at calls
+  Duration last_end_{};                            // of all stalls so far
+  std::uint32_t busy_stops_ = 0;                   // since a stall began
+  std::uint64_t watches_ = 0;                      // stops of threads that watch the clock
   std::uint64_t count_ = 0;
   bool have_ended_ = false;
 };
