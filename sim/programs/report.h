@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -59,6 +60,16 @@ struct MaelstromFigures {
   core::Duration between_reads{};  // on average; a shorter spread goes unseen
 };
 
+// A test that runs alone does not see a folder with this file.
+inline constexpr const char* kMarkOfExports = "exported-by-faultline.txt";
+
+// As far as the runner of a test that runs alone names them.
+struct TestNames {
+  std::set<std::string> tried{};
+  std::set<std::string> skipped{};      // or expected to fail
+  std::vector<std::string> suspects{};  // they failed or did not end, and a passing run would name them too
+};
+
 struct ProgramsReport {
   std::vector<NodeReport> nodes{};
   std::string unsupported{};  // why the run could not go on
@@ -74,6 +85,7 @@ struct ProgramsReport {
   std::shared_ptr<const TracesReport> traces{};  // null: the scenario has none
   std::uint32_t client_machines = 0;
   std::vector<Stall> stalls{};  // only of a run with a trail
+  TestNames tests{};
 };
 
 // An empty report if the nodes are no programs.

@@ -59,6 +59,8 @@ class Host : public sim::programs::Hardware {
   virtual void Log(const Act& act) = 0;
   // Announces a failure. The violation that it causes gets the details.
   virtual void Fail(Fact failure, core::Details details) = 0;
+  // Ends the unfinished lines of the process's output.
+  virtual void FlushOutput() = 0;
   // The end of the process's output, to append to an error.
   [[nodiscard]] virtual std::string LastOutput() const = 0;
 

@@ -196,6 +196,7 @@ class Computer final : public Host {
   void Tell(const facts::Engine& fact) override;
   void Log(const Act& act) override;
   void Fail(Fact failure, core::Details details) override;
+  void FlushOutput() override;
   [[nodiscard]] std::string LastOutput() const override;
   [[nodiscard]] std::string RefusalsText() const;
   void LogEnd(const Act& act);

@@ -161,12 +161,16 @@ void Computer::LogEnd(const Act& act) {
   const auto* const exits = std::get_if<acts::Exits>(&act);
   const bool is_orderly = stop == Stop::kShutdown || (exits != nullptr && StatusOf(exits->exit) == 0);
   if (cluster_.setup.wire) cluster_.setup.wire->OnEnd(Here(), !is_orderly);
+  FlushOutput();
+  Log(act);
+}
+
+void Computer::FlushOutput() {
   console_.Flush(now().time_since_epoch(), [this](const std::string& line) {
     output_.OnLine(2, line, now().time_since_epoch());
     behaviour_->OnLogged(line);
     Record([&] { return acts::Logs{line}; });
   });
-  Log(act);
 }
 
 void Computer::Record(absl::FunctionRef<Act()> act) const {

@@ -67,7 +67,8 @@ std::string NameOfTest(std::string_view line, const FailureForm& form) {
   }
   if (!sim::MatchesPattern(form.needs, line)) return "";
   if (!form.after.empty()) line = line.substr(0, line.find(form.after));
-  return std::string(WithoutMargins(line, " -_,")) + (form.after == ")" ? ")" : "");
+  const std::string_view margin = form.before == "___" ? " _" : form.before == "--- FAIL: " ? " " : " -,";
+  return std::string(WithoutMargins(line, margin)) + (form.after == ")" ? ")" : "");
 }
 
 // It has only numbers and the words of totals: "Tests run: 2, Failures: 1".

@@ -23,6 +23,7 @@ class FailedTests {
 
   // Sorted, with commas. A fingerprint stands for the end of a long list. Empty: no known runner has named a test.
   [[nodiscard]] std::string Names() const;
+  [[nodiscard]] const std::set<std::string>& all() const { return names_; }
   // The one that was named first. Its failure may be the cause of the others.
   [[nodiscard]] const std::string& first() const { return first_; }
   // The names, or else the shape of the line that says why the test failed. `log` is the end of the output.

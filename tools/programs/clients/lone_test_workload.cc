@@ -35,9 +35,11 @@ class LoneTest final : public Program {
   LoneTest(Host& host, Setup& setup) : Program(host, setup.plan.programs->machines.front()), setup_(setup) {}
 
   void OnLogged(const std::string& line) override {
-    if (!reports_.has_begun()) test_of_report_ = output_.running;
-    output_.Read(line);
+    const bool had_begun = reports_.has_begun();
     reports_.Read(line);
+    if (!had_begun && reports_.has_begun() && !output_.roll.unfinished().empty())
+      test_of_report_ = output_.roll.Running();
+    output_.Read(line);
   }
 
   // Nothing outside the machine can wake a thread.
@@ -57,11 +59,11 @@ class LoneTest final : public Program {
     const std::string exits = WordsOf(acts::Exits{ending.exit});
     if (reports_.has_begun()) {
       ReportSanitizer();
-    } else if (output_.has_found_no_test && !output_.has_passed_a_test &&
+    } else if (output_.roll.HasTriedNone() &&
                (StatusOf(ending.exit) == 0 || StatusOf(ending.exit) == kStatusWithoutTests)) {
-      setup_.evidence.Failed(kTheLoneTest, "command ran no test");
+      setup_.evidence.Failed(kTheLoneTest, "command ran no test, except any that are skipped or expected to fail");
     } else if (StatusOf(ending.exit) != 0) {
-      const std::string& name = output_.failed.first().empty() ? output_.running : output_.failed.first();
+      const std::string name = output_.Culprit();
       std::string what = name.empty() ? "fails its test: it " + exits : "fails the test " + name + ": it " + exits;
       if (output_.failed.Names() != output_.failed.first()) what += "; failed: " + output_.failed.Names();
       const bool has_reason = !(name + output_.panic).empty() && !output_.reason.empty();
@@ -71,6 +73,8 @@ class LoneTest final : public Program {
           output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
       const std::string unnamed = ending.log.lines.empty() ? exits : exits + ": " + words;
       Fail(what, exits, {.signature = name.empty() ? unnamed : "fails " + name, .exit_status = StatusOf(ending.exit)});
+    } else if (!output_.roll.unfinished().empty()) {
+      setup_.evidence.Failed(kTheLoneTest, "command ended within the test " + output_.roll.unfinished().back());
     } else {
       host().Announce(facts::AssertionHeld{});
       setup_.evidence.Acknowledged(kTheLoneTest);
@@ -78,6 +82,7 @@ class LoneTest final : public Program {
     return true;
   }
 
+  [[nodiscard]] const RunnerOutput& output() const { return output_; }
   // A line for each thread of a test that is stuck.
   [[nodiscard]] const std::vector<std::string>& places() const { return places_; }
 
@@ -106,19 +111,20 @@ class LoneTest final : public Program {
   }
 
   void ReportSanitizer() {
-    const std::string& name = test_of_report_.empty() ? output_.failed.first() : test_of_report_;
+    const std::string name = test_of_report_.value_or(output_.failed.first());
     Fail((name.empty() ? "" : "fails the test " + name + ": it ") + reports_.Text(), "prints a sanitizer's report",
          {.signature = name.empty() ? reports_.Signature() : "fails " + name});
   }
 
   void ReportStuck(const std::string& verb, const std::string& detail) {
+    host().FlushOutput();  // a runner may name a test without ending the line
     if (reports_.has_begun()) return ReportSanitizer();
     const std::vector<sim::programs::ThreadState> threads = machine()->Threads();
     for (const sim::programs::ThreadState& thread : threads) {
       if (!thread.place.empty())
         places_.push_back(absl::StrCat("thread ", thread.id, ": ", Excerpt(thread.place, kLongestRemark)));
     }
-    const std::string what = verb + (output_.running.empty() ? "" : " in the test " + output_.running);
+    const std::string test = output_.roll.Running(), what = verb + (test.empty() ? "" : " in the test " + test);
     host().Log(acts::Other{what});
     Fail(what + detail + ": " + ActivitiesOf(threads), verb, {.signature = what});
   }
@@ -132,7 +138,7 @@ class LoneTest final : public Program {
   Setup& setup_;
   RunnerOutput output_;
   SanitizerReports reports_;
-  std::string test_of_report_;
+  std::optional<std::string> test_of_report_;  // empty: several ran at once
   core::Duration review_at_ = kPatienceWithTests;
   std::optional<core::Duration> usual_length_;
   std::vector<std::string> places_;
@@ -163,8 +169,9 @@ class LoneTestWorkload final : public Workload {
   }
 
   void Finish(sim::Report& report) override {
-    if (!report.violation || test_ == nullptr) return;
-    report.violation->stack = test_->places();
+    if (test_ == nullptr) return;
+    report.programs->tests = test_->output().Names();
+    if (report.violation) report.violation->stack = test_->places();
   }
 
  private:

@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
 #include "sim/pattern.h"
 #include "tools/programs/console.h"
 
@@ -16,35 +17,48 @@ void RunnerOutput::ReadGoroutines(const std::string& line) {
   constexpr std::size_t kLongestReason = 1000;
   const auto has = [&](const char* part) { return absl::StrContains(line, part); };
   if (line.starts_with("goroutine ") && line.ends_with("]:")) goroutine_ = line.substr(0, line.size() - 1);
-  if (const std::size_t test = line.find(".Test"); test != std::string::npos && running.empty() && !has(".TestMain("))
-    running = line.substr(test + 1, line.find_first_of(".( ", test + 1) - test - 1);
+  if (line.starts_with("goroutine ")) awaits_turn_ = false;
+  if (line.starts_with("testing.(*T).Parallel(")) awaits_turn_ = true;
+  if (awaits_turn_) return;
+  if (const std::size_t test = line.find(".Test");
+      test != std::string::npos && test_in_stacks_.empty() && !has(".TestMain("))
+    test_in_stacks_ = line.substr(test + 1, line.find_first_of(".( ", test + 1) - test - 1);
   const bool is_own_line = has(".go:") && !has("runtime/") && !has("sync/") && !has("testing/") && !has("_testmain.go");
   if (goroutine_.empty() || !is_own_line || reason.size() > kLongestReason) return;
   const std::string file = line.substr(line.rfind('/') + 1);
   reason += " | " + Excerpt(std::exchange(goroutine_, "") + " at " + file.substr(0, file.find(" +0x")), kLongestRemark);
 }
 
+std::string RunnerOutput::Culprit() const {
+  if (!failed.first().empty()) return failed.first();
+  // Go: "panic: Log in goroutine after TestPay has completed"
+  if (sim::MatchesPattern("in goroutine after * has completed", panic)) {
+    const std::string before = panic.substr(0, panic.find(" has completed"));
+    return before.substr(before.rfind(' ') + 1);
+  }
+  const bool is_possible = roll.unfinished().empty() || std::ranges::count(roll.unfinished(), test_in_stacks_) > 0;
+  return roll.Running().empty() && is_possible ? test_in_stacks_ : roll.Running();
+}
+
+sim::programs::TestNames RunnerOutput::Names() const {
+  std::set<std::string> suspects = failed.all();
+  suspects.insert(Culprit());
+  return roll.Names(std::move(suspects));
+}
+
 void RunnerOutput::Read(const std::string& printed) {
   constexpr int kLinesOfGoogleTest = 5;
-  constexpr std::size_t kLongestLine = 200;
+  constexpr std::size_t kLongestLine = 200, kMessagesOfGo = 3;
   const std::string line = WithoutColours(printed);
   const auto begins = [&](std::initializer_list<const char*> beginnings) {
     return std::ranges::any_of(beginnings, [&](const char* beginning) { return line.starts_with(beginning); });
   };
   const bool had_failed = !failed.first().empty();
   failed.Read(printed);
+  roll.Read(line);
 
-  if (begins({"[ RUN      ] ", "=== RUN "})) running = line.substr(line.rfind(' ') + 1);
-  if (begins({"[       OK ] ", "[  FAILED  ] ", "[  SKIPPED ] ", "--- "})) running.clear();
-  const auto counts = [&](const char* word) { return sim::MatchesPattern(std::string(word) + "* in *.*s", line); };
-  if (line.starts_with("Ran ")) tests_of_unittest_ = line.substr(4, line.find(' ', 4) - 4);
-  if (begins({"testing: warning: no tests to run", "[  PASSED  ] 0 tests", "Ran 0 tests", "--- SKIP"}) ||
-      line == "OK (skipped=" + tests_of_unittest_ + ")" ||
-      (begins({"=="}) && (counts(" no tests ran") || counts(" skipped") || counts(" deselected"))))
-    has_found_no_test = true;
-  if (begins({"[       OK ] ", "--- PASS"}) || (begins({"=="}) && counts(" passed"))) has_passed_a_test = true;
-
-  // Go's last message of a test is that of its failure. The messages follow the verdict, or with -test.v precede it.
+  // Go does not mark a failure among a test's messages, so the last ones are quoted. The messages follow the verdict,
+  // or with -test.v precede it.
   const std::string quoted = " | " + Excerpt(std::string(absl::StripAsciiWhitespace(line)), kLongestLine);
   if (!panic.empty()) {
     ReadGoroutines(line);
@@ -56,13 +70,17 @@ void RunnerOutput::Read(const std::string& printed) {
     if (lines_to_quote_ > 0) reason += quoted;
   } else if (is_reason_final_ || (had_failed && !reason.empty() && !IsIndented(line))) {
     is_reason_final_ = true;
-  } else if (line.ends_with(": Failure") || begins({"E   ", "AssertionError"})) {
+  } else if (line.ends_with(": Failure") || begins({"E   ", "AssertionError"}) ||
+             (had_failed && line.substr(0, line.find(' ')).ends_with("Error:"))) {
     reason = quoted;
     is_reason_final_ = true;
     if (line.ends_with(": Failure")) lines_to_quote_ = kLinesOfGoogleTest;
   } else if (IsIndented(line) && absl::StrContains(line, ".go:") && absl::StrContains(line, ": ")) {
-    reason = quoted;
-  } else if (line.starts_with("--- PASS")) {
+    if (messages_.size() == kMessagesOfGo) messages_.erase(messages_.begin());
+    messages_.push_back(quoted);
+    reason = absl::StrJoin(messages_, "");
+  } else if (begins({"--- PASS", "--- SKIP"})) {
+    messages_.clear();
     reason.clear();
   }
 }
