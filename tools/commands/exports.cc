@@ -8,6 +8,7 @@
 #include "absl/strings/str_join.h"
 #include "scenarios/format/file.h"
 #include "sim/programs/plan.h"
+#include "sim/programs/report.h"
 #include "tools/programs/export/disk_copy.h"
 
 namespace tools {
@@ -30,6 +31,13 @@ absl::Status PrepareFolderOfDisks(const std::string& folder) {
   std::error_code ignored;
   if (std::filesystem::is_empty(folder, ignored)) return CheckWritable("--files", folder + "/n0");
   return absl::InvalidArgumentError("--files " + scenarios::Printable(folder) + ": want a new or empty folder");
+}
+
+// pytest searches the whole checkout, so an export would change the next run.
+absl::Status HideFromTests(const std::string& folder) {
+  if (std::error_code ignored; !std::filesystem::is_empty(folder, ignored)) return absl::OkStatus();
+  return scenarios::WriteFile(folder + "/" + sim::programs::kMarkOfExports,
+                              "While this file is here, the tests that faultline runs do not see this folder.\n");
 }
 
 std::set<std::string> NodesWithLogsIn(const std::string& folder) {
@@ -93,6 +101,9 @@ absl::Status Exports::Prepare(const sim::Plan& plan) {
   absl::Status status = PrepareFolderOfDisks(options_.files);
   if (status.ok()) status = CreateExportFolder("--logs", options_.logs);
   status.Update(CheckOutputs(outputs_, inputs_));
+  for (const std::string& folder : {options_.files, options_.logs}) {
+    if (status.ok() && sim::programs::IsLoneTest(plan)) status = HideFromTests(folder);
+  }
   if (options_.logs.empty()) return status;
   old_logs_ = NodesWithLogsIn(options_.logs);
   for (const sim::programs::MachinePlan& machine : plan.programs->machines) {

@@ -1,5 +1,7 @@
 #include "sim/programs/files/host.h"
 
+#include "sim/programs/report.h"
+
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -40,11 +42,14 @@ std::pair<const Root&, std::string> Host::Locate(const std::string& path) const 
 // change the digest of a replay. A corpus even changes during a run.
 bool Host::IsLeftByRuns(const Inode& folder, const std::string& name) const {
   if (folder.installed) return false;
-  if (name.ends_with(".seed") || name == "__pycache__" || (plan_.is_test && name == ".pytest_cache")) return true;
+  if (name.ends_with(".seed") || name == "__pycache__" ||
+      (plan_.is_test && (name == ".pytest_cache" || name == "n0.log")))
+    return true;
   if (plan_.packed) return false;
   const std::string path = Locate(PathBelow(folder.host_path, name)).second;
   if (name.ends_with(".pack")) return scenario_.Find(path.substr(0, path.rfind('.')) + ".seed").exists();
-  return plan_.is_test && scenario_.Find(path + "/shards").exists() && scenario_.Find(path + "/violations").exists();
+  const auto has = [&](const char* entry) { return scenario_.Find(path + "/" + entry).exists(); };
+  return plan_.is_test && ((has("shards") && has("violations")) || has(kMarkOfExports));
 }
 
 InputUse Host::Use() const {
