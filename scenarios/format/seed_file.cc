@@ -87,6 +87,7 @@ void Write(const Expected& from, faultline::scenarios::Expected& to) {
     to.set_event(std::to_string(from.event));
     to.set_explanation(from.explanation);
     to.set_signature(from.signature);
+    for (const std::string& test : from.tests) to.add_tests(test);
   }
   to.set_digest(from.digest);
   to.set_events(std::to_string(from.events));
@@ -189,6 +190,7 @@ class Reader {
     if (names_one) Value("expected.event", from.event(), core::ParseCount, to.event);
     to.explanation = from.explanation();
     to.signature = from.signature();
+    to.tests.assign(from.tests().begin(), from.tests().end());
     Digest("expected.digest", from.digest(), to.digest);
     Value("expected.events", from.events(), core::ParseCount, to.events);
     for (int i = 0; i < from.ladder_size(); ++i) {
@@ -287,6 +289,7 @@ Expected ExpectedOf(const sim::Report& report) {
     expected.event = report.violation->event;
     expected.explanation = Printable(report.violation->explanation);
     expected.signature = Printable(report.violation->details.signature);
+    expected.tests = sim::programs::ReportOf(report).tests.suspects;
   }
   for (const sim::Checkpoint& checkpoint : report.ladder) {
     expected.ladder.push_back({checkpoint.event, checkpoint.time, core::ToHex(checkpoint.digest)});

@@ -44,8 +44,9 @@ struct Expected {
   std::string digest;
   std::uint64_t events = 0;
   std::vector<Rung> ladder;
-  sim::Trail trail;         // empty if the run was saved without a trail
-  std::string signature{};  // see core::Details
+  sim::Trail trail;                  // empty if the run was saved without a trail
+  std::string signature{};           // see core::Details
+  std::vector<std::string> tests{};  // see sim::programs::TestNames::suspects
 };
 
 struct LoadedSeed {

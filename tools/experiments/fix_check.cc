@@ -15,6 +15,7 @@
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
+#include "tools/programs/clients/test_roll.h"
 
 namespace tools {
 namespace fix_check {
@@ -98,9 +99,13 @@ bool MayHideViolation(const sim::Plan& plan, const sim::Report& report) {
          (sim::programs::IsLoneTest(plan) && report.outcome == sim::Outcome::kInconclusive);
 }
 
-// The recorded failure is that of an assertion which this run never states, or of a test that it skips.
-bool OmitsFailedCheck(const sim::Report& report, absl::string_view signature) {
+// The recorded failure is that of an assertion which this run never states, or of a test that it skips or lacks.
+bool OmitsFailedCheck(const sim::Report& report, const scenarios::Expected& recorded) {
   const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
+  if (!std::ranges::all_of(recorded.tests,
+                           [&](const std::string& test) { return tools::programs::HasTried(programs.tests, test); }))
+    return true;
+  absl::string_view signature = recorded.signature;
   if (absl::ConsumePrefix(&signature, "fails its assertion \"")) {
     return std::ranges::none_of(programs.assertions, [&](const auto& one) {
       return absl::StartsWith(signature, one.first.second + '"') &&
@@ -109,6 +114,7 @@ bool OmitsFailedCheck(const sim::Report& report, absl::string_view signature) {
   }
   if (!absl::ConsumePrefix(&signature, "fails ")) return false;
   const std::string test(signature);
+
   const std::array skips{"--- SKIP: " + test + " ", "[  SKIPPED ] " + test + " ", test + " SKIPPED",
                          test + " ... skipped"};
   return std::ranges::any_of(programs.nodes, [&](const sim::programs::NodeReport& node) {
@@ -129,10 +135,7 @@ struct Trial {
 class Checker {
  public:
   Checker(const Experiment& experiment, const scenarios::Expected& recorded, const RunBudget& budget)
-      : monitor_(recorded.monitor),
-        signature_(recorded.signature),
-        budget_(budget),
-        forms_{Judging(experiment, monitor_)} {
+      : monitor_(recorded.monitor), recorded_(recorded), budget_(budget), forms_{Judging(experiment, monitor_)} {
     for (const std::chrono::seconds more : kMoreStorm) forms_.push_back(Extended(forms_.front(), more));
   }
 
@@ -199,7 +202,7 @@ class Checker {
     }
     Trial trial{.cost = CostOf(*report), .recurs = Recurs(*report, monitor_), .doubt = WhyUntested(*report, monitor_)};
     trial.may_hide_violation = MayHideViolation(forms_.front().scenario.plan, *report);
-    trial.makes_failed_check = !OmitsFailedCheck(*report, signature_);
+    trial.makes_failed_check = !OmitsFailedCheck(*report, recorded_);
     if (report->violation && (trial.recurs || report->known_gap.empty()))
       trial.violation = {report->seed, report->violation->monitor};
     return trial;
@@ -214,7 +217,8 @@ class Checker {
     });
   }
 
-  const std::string monitor_, signature_;
+  const std::string monitor_;
+  const scenarios::Expected& recorded_;
   const RunBudget& budget_;
   std::vector<Experiment> forms_;  // as saved, and then ever more extended
 };
@@ -257,7 +261,8 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
                (check.result == Result::kOutOfBudget || AreFewNearbySeeds(experiment, check.seeds, check.spent));
       });
   // A released file has no `inputs`, and its program may state an assertion only when it fails.
-  if (check.result == Result::kFixed && !has_made_failed_check && !seed.platform.inputs().empty()) {
+  const bool has_held = check.result == Result::kFixed || (check.result == Result::kOutOfBudget && check.held > 0);
+  if (has_held && !has_made_failed_check && !seed.platform.inputs().empty()) {
     check.result = Result::kUntested;
     check.held = 0;
     check.doubt = "the test or assertion that failed no longer runs";

@@ -47,7 +47,8 @@ ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& lim
   for (const sim::programs::NodeReport& node : trial.report.programs->nodes) trial.calls += node.calls;
   *trial.report.programs = {.inputs = std::move(trial.report.programs->inputs),
                             .storm_began = trial.report.programs->storm_began,
-                            .stalls = std::move(trial.report.programs->stalls)};
+                            .stalls = std::move(trial.report.programs->stalls),
+                            .tests = {.suspects = std::move(trial.report.programs->tests.suspects)}};
   trial.report.recording = {};
   return trial;
 }
