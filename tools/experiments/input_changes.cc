@@ -104,6 +104,16 @@ std::string InputBehindDifference(const scenarios::LoadedSeed& seed, const fault
   return others.empty() ? text : text + " (also changed by then: " + absl::StrJoin(others, ", ") + ")";
 }
 
+bool FindsAnAbsentFile(const faultline::scenarios::Platform& recorded, const faultline::scenarios::Platform& now) {
+  const input_changes::Answers before = input_changes::AnswersOf(recorded);
+  return std::ranges::any_of(input_changes::AnswersOf(now), [&](const auto& answer) {
+    const auto then = before.find(answer.first);
+    return then != before.end() && then->second.answer == scenarios::InputLine::kAbsent &&
+           answer.second.answer != then->second.answer &&
+           answer.second.path.starts_with(std::string(sim::programs::kScenarioFolder) + "/");
+  });
+}
+
 bool ReadsOtherContents(const faultline::scenarios::Platform& recorded, const faultline::scenarios::Platform& now) {
   const input_changes::Answers before = input_changes::AnswersOf(recorded);
   return std::ranges::any_of(input_changes::AnswersOf(now), [&](const auto& answer) {

@@ -19,4 +19,7 @@ std::string InputBehindDifference(const scenarios::LoadedSeed& seed, const fault
 // Whether a file has other contents than in the recording, or was not read then.
 bool ReadsOtherContents(const faultline::scenarios::Platform& recorded, const faultline::scenarios::Platform& now);
 
+// Whether a file beside the scenario now exists that the recorded run looked for in vain.
+bool FindsAnAbsentFile(const faultline::scenarios::Platform& recorded, const faultline::scenarios::Platform& now);
+
 }  // namespace tools

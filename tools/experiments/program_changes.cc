@@ -74,7 +74,7 @@ std::vector<std::string> ProgramPaths(const scenarios::Platform& platform) {
 bool ProgramsAreUnchanged(const scenarios::Platform& recorded, const scenarios::Platform& now) {
   // Only the user changes a file of a pack, so each one counts.
   if (!now.pack().empty()) return recorded.configuration() == now.configuration() && !ReadsOtherContents(recorded, now);
-  if (recorded.files().empty()) return false;
+  if (recorded.files().empty() || FindsAnAbsentFile(recorded, now)) return false;
   // Up to 0.2.0, seed files recorded only code. If all of that is equal, a change of the configuration is the likely
   // reason for another run.
   if (recorded.configuration().empty() ? scenarios::PlatformDifference(recorded, now).empty()
