@@ -530,6 +530,11 @@ int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_
   WriteJUnit();
   std::string line = "interrupted; continue with\n  " + Suggest("replay");
   for (std::size_t i = from; i < files.size(); ++i) line += " " + ShellQuoted(files[i]);
+  if (options_.expect != ReplayExpect::kRecorded)
+    line += options_.expect == ReplayExpect::kHolds ? " --expect holds" : " --expect violated";
+  if (options_.bisect) line += " --bisect";
+  if (options_.max_events != ReplayOptions{}.max_events) line += " --max-events " + std::to_string(options_.max_events);
+  for (const std::string& replacement : options_.replacements) line += " --replace " + ShellQuoted(replacement);
   std::fprintf(stderr, "%s\n", line.c_str());
   return InterruptCode();
 }
