@@ -46,21 +46,24 @@ absl::StatusOr<StallList> ParseStalls(const faultline::scenarios::Stalls& stored
 }
 
 std::vector<std::string> StallLines(const faultline::scenarios::SeedFile& file) {
-  // Linux takes the processor from a thread for a few milliseconds at a time, and timeouts are seldom that short.
-  constexpr core::Duration kUsualWait = std::chrono::milliseconds(5), kShortestTimeout = std::chrono::milliseconds(1);
+  // Linux takes the processor from a thread for a few milliseconds at a time. Timeouts are seldom that short, but
+  // tests do measure tenths of a millisecond.
+  constexpr core::Duration kUsualWait = std::chrono::milliseconds(5), kShortestTimeout = std::chrono::microseconds(50);
   constexpr std::size_t kFewStalls = 3;  // many of them may need their lengths only to keep their order
   const absl::StatusOr<StallList> list = ParseStalls(file.stalls());
   if (!list.ok() || file.stalls().seed() != file.seed()) return {};
   if (list->stalls.empty()) return {"it needs no stall"};
+  const auto text = [](core::Duration length) {
+    return core::FormatDuration(std::chrono::ceil<std::chrono::microseconds>(length));
+  };
   std::vector<std::string> lines;
   for (const Stall& stall : list->stalls) {
     if (!stall.place.empty())
-      lines.push_back(
-          absl::StrCat("n", stall.node, " stalls for ", core::FormatDuration(stall.length), " in ", stall.place));
+      lines.push_back(absl::StrCat("n", stall.node, " stalls for ", text(stall.length), " in ", stall.place));
   }
   const Stall& longest = *std::ranges::max_element(list->stalls, {}, &Stall::length);
-  std::string need = (list->stalls.size() == 1 ? "a stall of " : "stalls of up to ") +
-                     core::FormatDuration(longest.length) + (list->stalls.size() == 1 ? " is" : " are") + " enough";
+  std::string need = (list->stalls.size() == 1 ? "a stall of " : "stalls of up to ") + text(longest.length) +
+                     (list->stalls.size() == 1 ? " is" : " are") + " enough";
   if (longest.too_short > core::Duration{}) need += ", and " + core::FormatDuration(longest.too_short) + " is not";
   if (longest.length <= kUsualWait)
     need += longest.too_short < kShortestTimeout ? ": probably a race" : ": a race, or a very tight timeout";

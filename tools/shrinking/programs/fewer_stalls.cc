@@ -89,4 +89,22 @@ List Shorter(List list, Trials trials) {
   return list;
 }
 
+List Merged(const List& list, Trials trials) {
+  const core::Duration length = std::min<core::Duration>(TotalLength(list), Stall::kLongest);
+  List longer = list, merged;
+  for (Stall& stall : longer) {
+    stall.length = length;
+    stall.too_short = {};
+  }
+  if (!Try(longer, trials, merged)) return list;
+  merged = Fewer(std::move(merged), trials);
+  return merged.size() < list.size() ? merged : list;
+}
+
+core::Duration TotalLength(const List& list) {
+  core::Duration total{};
+  for (const Stall& stall : list) total += stall.length;
+  return total;
+}
+
 }  // namespace tools::stalls

@@ -24,5 +24,10 @@ struct Trials {
 // Each returns its argument, or the result of the last trial that failed alike.
 List Fewer(List list, Trials trials);
 List Shorter(List list, Trials trials);
+// Five stalls of 2 ms may exceed a timeout that one of 10 ms exceeds too. So it gives each stall the length of all, and
+// removes stalls again. Returns its argument unless fewer remain.
+List Merged(const List& list, Trials trials);
+
+core::Duration TotalLength(const List& list);
 
 }  // namespace tools::stalls

@@ -18,12 +18,12 @@ constexpr core::Duration kShortStall = std::chrono::milliseconds(5);
 
 const List& StallsOf(const ProgramTrial& trial) { return trial.report.programs->stalls; }
 
-bool HasLongStall(const ProgramTrial& trial) {
-  return std::ranges::any_of(StallsOf(trial), [](const auto& stall) { return stall.length > kShortStall; });
-}
+bool IsLong(const sim::programs::Stall& stall) { return stall.length > kShortStall; }
+
+bool StallsForLong(const ProgramTrial& trial) { return TotalLength(StallsOf(trial)) > kShortStall; }
 
 auto RankOf(const ProgramTrial& trial) {
-  return std::tuple(!IsReadable(trial), HasLongStall(trial), StallsOf(trial).size());
+  return std::tuple(!IsReadable(trial), StallsForLong(trial), StallsOf(trial).size());
 }
 
 scenarios::SeedFile RecordOf(const ProgramTrial& trial) {
@@ -53,9 +53,9 @@ scenarios::SeedFile Milder(scenarios::SeedFile file, std::uint64_t seed) {
 
 bool IsReadable(const ProgramTrial& trial) { return StallsOf(trial).size() <= kReadableStalls; }
 
-// A quarter of the budget is kept for the lengths.
+// A quarter of the budget is kept for the lengths. Stalls that remain long together get more, to be merged.
 std::optional<ProgramTrial> Search::Reduce(const ProgramTrial& violated, std::uint64_t budget) {
-  constexpr std::uint64_t kParts = 4, kFewestTrialsOfLengths = 4;
+  constexpr std::uint64_t kParts = 4, kFewestTrialsOfLengths = 4, kFewestTrialsOfMerge = 12;
   List list = StallsOf(violated);
   if (list.empty() || list.size() == StallList::kMost) return std::nullopt;
   scenarios::SeedFile file = RecordOf(violated);
@@ -71,8 +71,18 @@ std::optional<ProgramTrial> Search::Reduce(const ProgramTrial& violated, std::ui
   const auto are_spent = [this] { return driver.spent(); };
   driver.set_limit(driver.charged() + budget - budget / kParts);
   list = Fewer(std::move(list), {run, are_spent});
-  driver.set_limit(driver.charged() + std::max(budget / kParts, kFewestTrialsOfLengths * violated.charge));
+  const auto allow = [&](std::uint64_t fewest) {
+    driver.set_limit(driver.charged() + std::max(budget / kParts, fewest * violated.charge));
+  };
+  allow(kFewestTrialsOfLengths);
   list = Shorter(std::move(list), {run, are_spent});
+  if (list.size() > 1 && TotalLength(list) > kShortStall &&
+      sim::programs::IsLoneTest(violated.experiment.scenario.plan)) {
+    allow(kFewestTrialsOfMerge);
+    List merged = Merged(list, {run, are_spent});
+    allow(kFewestTrialsOfLengths);
+    if (merged.size() < list.size()) list = Shorter(std::move(merged), {run, are_spent});
+  }
   own_limits.names_stalls = list.size() <= StallList::kMostTold;
   if (const std::optional<List> named = driver.stopped() ? std::nullopt : run(list))
     ListStalls(std::make_shared<StallList>(StallList{violated.report.seed, *named, drawn}),
@@ -81,17 +91,22 @@ std::optional<ProgramTrial> Search::Reduce(const ProgramTrial& violated, std::ui
 }
 
 std::optional<ProgramTrial> Search::ReduceOrReplace(const ProgramTrial& violated, std::uint64_t budget) {
-  constexpr std::uint64_t kReductions = 5, kFewestTrials = 40, kMostSeeds = 1000;
+  constexpr std::uint64_t kReductions = 5, kFewestTrials = 40, kMostSeeds = 1000, kMostVainReductions = 3;
   const std::uint64_t end = driver.charged() + budget;
   const std::uint64_t of_reduction = std::clamp(kFewestTrials * violated.charge, budget / kReductions, budget);
   const scenarios::SeedFile file = RecordOf(violated);
   std::optional<ProgramTrial> best = Reduce(violated, of_reduction);
-  for (std::uint64_t seed = 1; best && (!IsReadable(*best) || HasLongStall(*best)) && seed <= kMostSeeds; ++seed) {
-    if (driver.charged() >= end || driver.stopped()) break;
+  std::uint64_t vain = 0;  // reductions that have not improved a readable run
+  for (std::uint64_t seed = 1; best && (!IsReadable(*best) || StallsForLong(*best)) && seed <= kMostSeeds; ++seed) {
+    if (driver.charged() >= end || driver.stopped() || vain == kMostVainReductions) break;
     ProgramTrial other = TryPrograms(Milder(file, seed), limits);
-    if (!charge_and_compare(other) || (IsReadable(*best) && HasLongStall(other))) continue;
+    if (!charge_and_compare(other) || (IsReadable(*best) && std::ranges::any_of(StallsOf(other), IsLong))) continue;
     if (std::optional<ProgramTrial> reduced = Reduce(other, of_reduction)) other = *std::move(reduced);
-    if (RankOf(other) < RankOf(*best)) best = std::move(other);
+    if (RankOf(other) < RankOf(*best)) {
+      best = std::move(other);
+    } else if (IsReadable(*best)) {
+      ++vain;
+    }
   }
   return best;
 }
