@@ -466,13 +466,16 @@ std::vector<TestCase> FuzzSession::TestCases() const {
   for (const auto& [monitor, total] : results_.judged) {
     TestCase test{"fuzz", monitor, "", "", ""};
     if (total.times == 0) test.skipped = "it judged nothing";
+    std::set<std::string> causes;
     for (const auto& [run, finding] : results_.findings) {
-      if (finding.monitor != monitor || !test.failure.empty()) continue;
+      if (finding.monitor != monitor || !causes.insert(finding.cause).second) continue;
       constexpr std::size_t kMostTold = 64 << 10;
       const std::string folder = corpus_.CauseFolder(finding.cause);
-      test.failure = Suggest("replay") + " " + ShellQuoted(folder + "/smallest.seed");
-      test.details = finding.target + ", seed " + std::to_string(finding.seed) + ": " + finding.steps + "\n" +
-                     scenarios::ReadBeginning(folder + "/explain.txt", kMostTold);
+      const std::string replay = Suggest("replay") + " " + ShellQuoted(folder + "/smallest.seed");
+      if (test.failure.empty()) test.failure = replay;
+      if (causes.size() > 1) test.details += "\n" + replay + "\n";
+      test.details += finding.target + ", seed " + std::to_string(finding.seed) + ": " + finding.steps + "\n" +
+                      scenarios::ReadBeginning(folder + "/explain.txt", kMostTold);
     }
     if (monitor == kOfCompleteness) AddSpanTotals(results_.spans, nullptr, test);
     cases.push_back(std::move(test));

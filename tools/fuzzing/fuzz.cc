@@ -1,6 +1,7 @@
 #include "tools/fuzzing/fuzz.h"
 
 #include <algorithm>
+#include <atomic>
 #include <numeric>
 #include <utility>
 
@@ -52,15 +53,17 @@ class Piece {
     SeedRange places{0, 0};
     while (number(places.last + 1) < until) ++places.last;
     std::vector<Made> reports;
+    std::atomic<std::uint64_t> last_needed = places.last;
     const auto progress = [&] { callbacks_.progress(made_ = reports.size()); };
     const CampaignOutcome outcome = DoInOrder<Made>(
         places, jobs_,
         [&](std::uint64_t place) -> absl::StatusOr<Made> {
-          if (callbacks_.enough()) return absl::CancelledError();
+          if (callbacks_.enough() || place > last_needed) return absl::CancelledError();
           if (Skips(number(place))) return Made();
           absl::StatusOr<sim::Report> report = RunOnce(number(place));
           if (!report.ok()) return report.status();
           if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
+          if (EndsPiece(plan_.TargetOf(number(place)), *report)) last_needed = place;
           return Made(*std::move(report));
         },
         [&](Made made) { reports.push_back(std::move(made)); }, progress);
@@ -128,6 +131,12 @@ class Piece {
     if (!has_symptom) return !results_.WouldShrink(kind, "");
     const absl::StatusOr<scenarios::SeedFile> as_found = AsFound(target, report);
     return as_found.ok() && !results_.WouldShrink(kind, SymptomOf(*as_found));
+  }
+
+  // A run of a test may take minutes, so its failure does not wait for further ones.
+  [[nodiscard]] bool EndsPiece(const FuzzTarget& target, const sim::Report& report) const {
+    return report.violation && scenarios::IsLoneTest(target.experiment.scenario.proto) &&
+           !HasKnownSymptom(target, report);
   }
 
   // If shrinking is interrupted, the run is not counted, and a resumed campaign repeats it.
