@@ -48,6 +48,7 @@ TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
   EXPECT_THAT(Script(2, "fuzz --runs 2", "echo fine; sleep 9999"), HasSubstr("did not end within 10m"));
   Script(1, "run", "echo fine; sleep 100; exit 1");
   Script(0, "run", "sleep 500");
+  EXPECT_THAT(Script(2, "run", "echo '[ RUN      ] A.B'"), HasSubstr("ended within the test A.B"));
   EXPECT_THAT(Script(1, "fuzz --no-shrink", std::string(kOneInFour) + "sleep 9999; esac"), HasSubstr("hangs for 2m"));
 }
 
@@ -77,6 +78,38 @@ TEST_F(FlakyTests, ACheckThatNoLongerRunsIsNotFixed) {
   EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
 }
 
+TEST_F(FlakyTests, ADeletedTestIsNotFixed) {
+  const std::string replay = "replay found/latest/smallest.seed --allow-programs --expect holds --max-events 500000";
+  Script(1, "fuzz --shrink-events 300000",
+         "echo '=== RUN   TestA/b\n--- FAIL: TestA (0s)\n    --- FAIL: TestA/b (0s)'; exit 1");
+  Write("t.sh", "echo '--- PASS: TestA (0s)\n    --- PASS: TestA/bc (0s)'");
+  EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
+  Write("t.sh", "echo '--- PASS: TestA (0s)\n    --- PASS: TestA/b (0s)'");
+  EXPECT_THAT(Exits(0, replay), HasSubstr("FIXED"));
+}
+
+TEST_F(FlakyTests, AFixMayBeANewFile) {
+  Script(1, "run --save x.seed", "test -e fixture");
+  Write("fixture", "");
+  Exits(0, "replay x.seed --allow-programs --expect holds --max-events 1500000");
+}
+
+TEST_F(FlakyTests, ATestDoesNotSeeItsExports) {
+  Script(1, "run --save x.seed --logs a --files b", "echo * */*; false");
+  Exits(0, "replay x.seed --allow-programs --logs c");
+}
+
+TEST_F(FlakyTests, AStuckTestIsNamedByAnUnfinishedLine) {
+  EXPECT_THAT(Script(1, "run", "printf 'test_a (a.A) ... '; kill -STOP $$"), HasSubstr("deadlocks in the test test_a"));
+}
+
+TEST_F(FlakyTests, AnInterruptedCheckOfAFixContinuesAsOne) {
+  Script(1, "run --save x.seed", "false");
+  Write("t.sh", "while :; do echo; done");
+  const std::string replay = FAULTLINE_PROGRAM " replay --allow-programs --expect holds " + Path("x.seed");
+  EXPECT_THAT(harness::Shell("timeout --foreground 3 " + replay + " 2>&1").out, HasSubstr("x.seed --expect holds"));
+}
+
 TEST_F(FlakyTests, ATestChangesOnlyItsOwnCopyOfTheFolder) {
   Write("data/a", "old\n");
   Write("data/b", "old\n");
@@ -89,9 +122,10 @@ TEST_F(FlakyTests, FindingsAreGroupedByTheFailedTest) {
   for (const std::string form : {"--- FAIL: $t (0.0${id%%-*}s)", "[  FAILED  ] Shop.$t (3 ms)", "FAILED a.py::$t - $id",
                                  "======\nFAIL: $t (a.A)"}) {
     std::filesystem::remove_all(Path("found"));
-    Script(1, "fuzz --runs 16 --keep-going --no-shrink",
+    Script(1, "fuzz --runs 16 --keep-going --no-shrink --junit a.xml",
            std::string("t=T1;") + kOneInFour + "t=T2; esac; echo \"" + form + "\"; exit 1");
     EXPECT_EQ(std::distance(std::filesystem::directory_iterator(Path("found/violations")), {}), 2) << form;
+    EXPECT_THAT(Read("a.xml"), AllOf(HasSubstr("T1"), HasSubstr("T2")));
   }
 }
 
@@ -123,6 +157,12 @@ TEST_F(FlakyTests, ATightTimeoutIsToldFromARace) {
   EXPECT_THAT(Fuzz("tight_timeout"), HasSubstr("a stall of 50ms is enough, and 20ms is not: look for a timeout"));
 }
 
+TEST_F(FlakyTests, ShortStallsThatAddUpToATimeoutBecomeOne) {
+  EXPECT_THAT(
+      Exits(1, "fuzz --shrink-events 100000 --set cluster.threads.stall_time=1ms..2ms -- ./races many_locks_in_time"),
+      HasSubstr("a stall of 20ms is enough, and 10ms is not: look for a timeout"));
+}
+
 // A rebuild moves the listed stalls, as the dynamic loader does here.
 TEST_F(FlakyTests, OnlyARealFixIsOne) {
   Script(1, "fuzz --shrink-events 1000000", "exec ./races lost_update");
@@ -138,6 +178,21 @@ TEST_F(FlakyTests, OnlyARealFixIsOne) {
 TEST_F(FlakyTests, SpinsEndAndRepeatAndAComputationIsNoSpin) {
   Exits(0, "fuzz --runs 10 --recheck 100% -- ./races spins");
   Exits(0, "run -- ./races counts_in_memory");
+}
+
+TEST_F(FlakyTests, ShortSleepsTakeAboutAsLongAsOnLinux) {
+  Exits(0, "run --set cluster.threads.stall=0% -- ./races short_sleeps");
+}
+
+// Without its rests, such a thread would make over 30,000 calls in each second.
+TEST_F(FlakyTests, AThreadThatWaitsBusilyRestsWhileAnotherStalls) {
+  Exits(0,
+        "run --seeds 1..5 --set cluster.threads.stall_at_locks=100% --set cluster.threads.stall_time=900ms..1s "
+        "--set run.max_calls=5000 -- ./races waits_busily");
+}
+
+TEST_F(FlakyTests, ALongWatchOfTheClockCostsFewCalls) {
+  Exits(0, "run --set run.max_calls=30000 -- ./races awaits_deadline");
 }
 
 TEST_F(FlakyTests, AServerThatFailsEarlyUnderSomeSeedsIsAFinding) {

@@ -94,6 +94,43 @@ bool TightTimeout() {
   return was_done;
 }
 
+bool ManyLocksInTime() {
+  const auto begun = std::chrono::steady_clock::now();
+  const auto work = [] {
+    for (int i = 0; i < 10; ++i) Transfer(one, other);
+  };
+  Both(work, work);
+  return std::chrono::steady_clock::now() - begun < std::chrono::milliseconds(15);
+}
+
+bool ShortSleeps() {
+  const auto begun = std::chrono::steady_clock::now();
+  for (int i = 0; i < 100; ++i) std::this_thread::sleep_for(std::chrono::microseconds(100));
+  return std::chrono::steady_clock::now() - begun < std::chrono::milliseconds(20);
+}
+
+bool WaitsBusily() {
+  std::atomic<bool> is_done = false;
+  const auto watch = [&] {
+    while (!is_done) static_cast<void>(std::chrono::steady_clock::now());
+  };
+  const auto yield = [&] {
+    while (!is_done) std::this_thread::yield();
+  };
+  Both([&] { Both(watch, yield); },
+       [&] {
+         for (int i = 0; i < 4; ++i) Transfer(one, other);
+         is_done = true;
+       });
+  return true;
+}
+
+bool AwaitsDeadline() {
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  while (std::chrono::steady_clock::now() < deadline) continue;
+  return true;
+}
+
 // The threads take turns. One waits in a bare loop, and one counts its pauses.
 bool Spins() {
   constexpr int kTurns = 4;
@@ -128,6 +165,10 @@ int main(int argc, char** argv) {
                                                 {"double_release", DoubleRelease},
                                                 {"early_publication", EarlyPublication},
                                                 {"tight_timeout", TightTimeout},
+                                                {"many_locks_in_time", ManyLocksInTime},
+                                                {"short_sleeps", ShortSleeps},
+                                                {"waits_busily", WaitsBusily},
+                                                {"awaits_deadline", AwaitsDeadline},
                                                 {"spins", Spins},
                                                 {"counts_in_memory", CountsInMemory}};
   return argc > 1 && cases.contains(argv[1]) && cases.find(argv[1])->second() ? 0 : 1;
