@@ -45,6 +45,8 @@ TEST_F(FlakyTests, TheExitStatusIsTheVerdict) {
 
 TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
   EXPECT_THAT(Script(2, "run", "echo 'testing: warning: no tests to run'"), HasSubstr("ran no test"));
+  for (const std::string option : {"--gtest_list_tests", "-test.list=."})
+    EXPECT_THAT(Exits(2, "run -- true " + option), HasSubstr("only listed its tests"));
   EXPECT_THAT(Script(2, "fuzz --runs 2", "echo fine; sleep 9999"), HasSubstr("did not end within 10m"));
   Script(1, "run", "echo fine; sleep 100; exit 1");
   Script(0, "run", "sleep 500");

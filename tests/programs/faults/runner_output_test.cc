@@ -69,8 +69,9 @@ TEST(RunnerOutput, TheReasonIsQuotedAlthoughOtherLinesFollow) {
 }
 
 TEST(RunnerOutput, TotalsTellThatNothingWasTried) {
-  for (const char* total : {"1 skipped, 2 deselected in 0.01s", "== 1 xfailed in 0.01s ==",
-                            "== 2 tests collected in 0.01s ==", "test result: ok. 0 passed; 0 failed"})
+  for (const char* total :
+       {"1 skipped, 2 deselected in 0.01s", "== 1 xfailed in 0.01s ==", "== 2 tests collected in 0.01s ==",
+        "test result: ok. 0 passed; 0 failed", "1 test, 0 benchmarks"})
     EXPECT_TRUE(Of(total).roll.HasTriedNone()) << total;
   for (const char* total : {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s",
                             "test result: ok. 2 passed;\ntest result: ok. 0 passed;"})

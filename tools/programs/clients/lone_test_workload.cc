@@ -2,6 +2,8 @@
 //
 // A test hangs if it takes far longer than a control run without stalls, although its own stalls have ended. If no
 // control run ends either, the test may only be long, so its run is inconclusive.
+#include <algorithm>
+
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
@@ -28,6 +30,11 @@ std::string ActivitiesOf(const std::vector<sim::programs::ThreadState>& threads)
     parts.push_back(absl::StrCat("thread ", threads[i].id, " ", Excerpt(threads[i].activity, kLongestRemark)));
   if (threads.size() > kMostThreads) parts.push_back(absl::StrCat("and ", threads.size() - kMostThreads, " more"));
   return absl::StrJoin(parts, "; ");
+}
+
+// GoogleTest and Go print nothing but names then, so only the option tells.
+bool AsksForListOfTests(const std::string& word) {
+  return word == "--gtest_list_tests" || word.starts_with("-test.list") || word.starts_with("--test.list");
 }
 
 class LoneTest final : public Program {
@@ -73,6 +80,8 @@ class LoneTest final : public Program {
           output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
       const std::string unnamed = ending.log.lines.empty() ? exits : exits + ": " + words;
       Fail(what, exits, {.signature = name.empty() ? unnamed : "fails " + name, .exit_status = StatusOf(ending.exit)});
+    } else if (std::ranges::any_of(setup_.plan.programs->machines.front().command, AsksForListOfTests)) {
+      setup_.evidence.Failed(kTheLoneTest, "command only listed its tests");
     } else if (!output_.roll.unfinished().empty()) {
       setup_.evidence.Failed(kTheLoneTest, "command ended within the test " + output_.roll.unfinished().back());
     } else {

@@ -66,6 +66,12 @@ std::string WithoutLongNumbers(std::string name) {
   return name;
 }
 
+// Rust's --list ends with "2 tests, 0 benchmarks".
+bool EndsListOfRust(const std::string& line) {
+  return std::ranges::count(line, ' ') == 3 && HasAny(line, {" test, ", " tests, "}) &&
+         (line.ends_with(" benchmark") || line.ends_with(" benchmarks"));
+}
+
 // unittest names a fixture, such as "setUpClass (shop.Shop)", only if it fails.
 bool IsFixture(const std::string& name) {
   return (name.starts_with("setUp") || name.starts_with("tearDown")) && name.ends_with(')') &&
@@ -163,7 +169,8 @@ void TestRoll::ReadTotals(const std::string& line) {
   const std::string passes = test_roll::WordAfter(line, {"test result: ok. ", "[  PASSED  ] "});
   if ((is_of_pytest && absl::StrContains(bare, " passed")) || (!passes.empty() && passes != "0")) counts_a_pass_ = true;
   if (is_of_pytest || passes == "0" || line.starts_with("testing: warning: no tests to run") ||
-      line.starts_with("Ran 0 tests") || line == "OK (skipped=" + tests_of_unittest_ + ")")
+      line.starts_with("Ran 0 tests") || line == "OK (skipped=" + tests_of_unittest_ + ")" ||
+      test_roll::EndsListOfRust(line))
     has_totals_ = true;
 }
 
