@@ -42,7 +42,7 @@ faultline_shipped_server(zookeeper.random zookeeper)
 add_test(NAME server.segments COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/segments.sh ${FAULTLINE_PROGRAM}
   $<TARGET_FILE_DIR:guest_segment_store>)
 set_tests_properties(server.segments PROPERTIES TIMEOUT 600)
-add_dependencies(searches_tests guest_segment_store)
+add_dependencies(searches_tests guest_segment_store guest_register_store)
 
 function(faultline_defect scenario)
   add_test(NAME server.defect.${scenario} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/defect.sh ${FAULTLINE_PROGRAM} ${scenario} ${ARGN})
