@@ -3,7 +3,7 @@
 #
 #   go_races.sh PROGRAM
 set -eu
-command -v go >/dev/null || exit 77
+if [ -z "${CI-}" ] && ! command -v go >/dev/null; then exit 77; fi
 program=$(realpath "$1")
 source=$(realpath "$(dirname "$0")/../races/races_test.go")
 work=$(mktemp -d)
