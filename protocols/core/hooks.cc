@@ -118,8 +118,10 @@ FAULTLINE_WRAP_SIZE(_n)
 [[gnu::weak]] void GetReport(const char** kind, const char** message, const char** file, unsigned* line,
                              unsigned* column, char** address) __asm__("__ubsan_get_current_report_data");
 
+// Clang's ThreadSanitizer obeys these options too. It would abort with its locks held, and our handler would hang.
+[[gnu::weak]] void StartThreadSanitizer() __asm__("__tsan_init");
 FAULTLINE_DEFAULT const char* UndefinedOptions() __asm__("__ubsan_default_options");
-const char* UndefinedOptions() { return "abort_on_error=1"; }
+const char* UndefinedOptions() { return &StartThreadSanitizer == nullptr ? "abort_on_error=1" : ""; }
 
 FAULTLINE_DEFAULT void OnUndefined() __asm__("__ubsan_on_report");
 void OnUndefined() {
