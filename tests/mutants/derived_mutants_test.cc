@@ -112,7 +112,6 @@ const std::map<std::string, Excuse> kHarmless = {
     {"ignore TakeOver",
      {"costs time: the leader continues if its successor does not lead soon, or the followers time out"}},
     {"ignore Closed", {"costs time: a closed connection falls silent and times out"}},
-    {"ignore Call", {"equals a lost packet: the operation never starts, and nothing was promised about it"}},
     // Protocols without consensus, where the same information also arrives by another path.
     {"early Probe", {"a request, which promises nothing: Syn reports the known updates"}},
     {"gossip forget Checkpoint", {"costs space: the journal holds the same state in more records"}},
