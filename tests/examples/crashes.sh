@@ -74,7 +74,10 @@ for bug in spin flood hoard; do finds $bug 'does not return' Node::Misbehave; do
 # Two bugs in one handler are two causes, and shrinking keeps each.
 campaign two 2
 for cause in two/violations/*/; do
-  [ "$(grep -ho 'fails CHECK.*' "$cause"/*.seed | sort -u | wc -l)" = 1 ] || fail "$cause: shrinking changed the crash"
+  for field in explanation signature; do
+    grep -h "^  $field: " "$cause"/*.seed | grep -o 'fails CHECK.*' | sort -u >out
+    [ "$(wc -l <out)" = 1 ] || fail "$cause: shrinking changed the $field of the crash"
+  done
 done
 
 # Without the bug, its seed file is a regression test.
