@@ -214,13 +214,13 @@ int BisectCode(const Replayed& replayed, ReplayExpect expect) {
 }
 
 // The commands that find the commit with the fix.
-std::string SinceWhen(const std::string& file, const std::vector<std::string>& replacements) {
+std::string SinceWhen(const sim::Plan& plan, const std::string& file, const std::vector<std::string>& replacements) {
   std::string arguments = ShellQuoted(file);
   for (const std::string& replacement : replacements) arguments += " --replace " + ShellQuoted(replacement);
+  const std::string build = plan.programs ? "YOUR-BUILD-COMMAND" : "cmake --build build";
   return "since when    git bisect start --term-old violated --term-new fixed HEAD COMMIT-THAT-VIOLATES\n"
          "              git bisect run sh -c " +
-         ShellQuoted("cmake --build build || exit 125; " + Suggest("replay") + " " + arguments +
-                     " --bisect --expect violated") +
+         ShellQuoted(build + " || exit 125; " + Suggest("replay") + " " + arguments + " --bisect --expect violated") +
          "\n";
 }
 
@@ -326,8 +326,8 @@ class ReplaySession {
   std::map<Outcome, std::uint64_t> totals_;
   std::vector<TestCase> cases_;
   Clock::time_point began_ = Clock::now(), file_began_ = began_;
-  std::string fixed_;  // the first FIXED file
-  std::string debug_;  // the line for the first violation
+  std::string since_when_;  // the lines for the first FIXED file
+  std::string debug_;       // the line for the first violation
   std::uint64_t unreadable_ = 0, unexpected_ = 0;
   bool recorded_ = false;
   int exit_code_ = kAsExpected;
@@ -462,7 +462,8 @@ bool ReplaySession::Explain(const Experiment& experiment, const scenarios::Loade
 
 void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   ++totals_[replayed.outcome];
-  if (replayed.outcome == Outcome::kFixed && fixed_.empty()) fixed_ = replayed.file;
+  if (replayed.outcome == Outcome::kFixed && since_when_.empty())
+    since_when_ = SinceWhen(plan, replayed.file, options_.replacements);
   const int code = CodeOf(plan, replayed, options_.expect);
   Worsen(code);
   const int bisect = BisectCode(replayed, options_.expect);
@@ -521,8 +522,7 @@ void ReplaySession::PrintTotals() {
     line += "; " + Grouped(unexpected_) + " not as --expect " +
             (options_.expect == ReplayExpect::kHolds ? "holds" : "violated") + " wants";
   if (files == 0) line += "nothing ran";
-  Print(line + "\n" + (files == 1 ? debug_ : "") +
-        (fixed_.empty() || options_.bisect ? "" : SinceWhen(fixed_, options_.replacements)));
+  Print(line + "\n" + (files == 1 ? debug_ : "") + (options_.bisect ? "" : since_when_));
 }
 
 int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_t from) {
