@@ -35,7 +35,6 @@ absl::Status PrepareFolderOfDisks(const std::string& folder) {
 
 // pytest searches the whole checkout, so an export would change the next run.
 absl::Status HideFromTests(const std::string& folder) {
-  if (std::error_code ignored; !std::filesystem::is_empty(folder, ignored)) return absl::OkStatus();
   return scenarios::WriteFile(folder + "/" + sim::programs::kMarkOfExports,
                               "While this file is here, the tests that faultline runs do not see this folder.\n");
 }
@@ -98,10 +97,15 @@ absl::Status Exports::Prepare(const sim::Plan& plan) {
     return absl::InvalidArgumentError(FirstExport(options_) + ": " + plan.name +
                                       " runs no programs; --recording writes its events");
   }
+  std::vector<std::string> new_folders;  // a test may need one that exists already
+  for (const std::string& folder : {options_.files, options_.logs}) {
+    if (std::error_code ignored; !folder.empty() && !std::filesystem::exists(folder, ignored))
+      new_folders.push_back(folder);
+  }
   absl::Status status = PrepareFolderOfDisks(options_.files);
   if (status.ok()) status = CreateExportFolder("--logs", options_.logs);
   status.Update(CheckOutputs(outputs_, inputs_));
-  for (const std::string& folder : {options_.files, options_.logs}) {
+  for (const std::string& folder : new_folders) {
     if (status.ok() && sim::programs::IsLoneTest(plan)) status = HideFromTests(folder);
   }
   if (options_.logs.empty()) return status;

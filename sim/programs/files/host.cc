@@ -1,11 +1,11 @@
 #include "sim/programs/files/host.h"
 
-#include "sim/programs/report.h"
-
 #include <fcntl.h>
 #include <unistd.h>
 
+#include "absl/strings/match.h"
 #include "protocols/core/check.h"
+#include "sim/programs/report.h"
 
 namespace sim::programs::files {
 namespace {
@@ -18,6 +18,15 @@ mode_t ShownMode(const RootFile& file) {
   if (file.kind == RootFile::Kind::kLink) return S_IFLNK | 0777;
   if (file.kind == RootFile::Kind::kFolder) return S_IFDIR | 0755;
   return S_IFREG | (file.is_executable ? 0755 : 0644);
+}
+
+// The output of --junit, or the page of a run.
+bool IsOwnReport(const RootFile& file) {
+  constexpr std::uint64_t kHeadBytes = 512;
+  const RealDescriptor real(open(file.contents.c_str(), O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK | O_NOCTTY));
+  const std::string head = real && S_ISREG(ShownMode(file)) ? real.Read({0, kHeadBytes}) : "";
+  return absl::StrContains(head, R"(<testsuite name="faultline")") ||
+         absl::StrContains(head, "<title>faultline</title>");
 }
 
 [[noreturn]] void PackLacks(const std::string& what) { throw Unsupported(what + kLackedByPack); }
@@ -48,6 +57,7 @@ bool Host::IsLeftByRuns(const Inode& folder, const std::string& name) const {
   if (plan_.packed) return false;
   const std::string path = Locate(PathBelow(folder.host_path, name)).second;
   if (name.ends_with(".pack")) return scenario_.Find(path.substr(0, path.rfind('.')) + ".seed").exists();
+  if (plan_.is_test && (name.ends_with(".xml") || name.ends_with(".html"))) return IsOwnReport(scenario_.Find(path));
   const auto has = [&](const char* entry) { return scenario_.Find(path + "/" + entry).exists(); };
   return plan_.is_test && ((has("shards") && has("violations")) || has(kMarkOfExports));
 }
