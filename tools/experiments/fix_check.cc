@@ -15,7 +15,7 @@
 #include "tools/experiments/nearby_seeds.h"
 #include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
-#include "tools/programs/clients/test_roll.h"
+#include "tools/programs/clients/awaited_tests.h"
 
 namespace tools {
 namespace fix_check {
@@ -99,12 +99,9 @@ bool MayHideViolation(const sim::Plan& plan, const sim::Report& report) {
          (sim::programs::IsLoneTest(plan) && report.outcome == sim::Outcome::kInconclusive);
 }
 
-// The recorded failure is that of an assertion which this run never states, or of a test that it skips or lacks.
+// The recorded failure is that of an assertion which this run never states, or of a test that it skips.
 bool OmitsFailedCheck(const sim::Report& report, const scenarios::Expected& recorded) {
   const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
-  if (!std::ranges::all_of(recorded.tests,
-                           [&](const std::string& test) { return tools::programs::HasTried(programs.tests, test); }))
-    return true;
   absl::string_view signature = recorded.signature;
   if (absl::ConsumePrefix(&signature, "fails its assertion \"")) {
     return std::ranges::none_of(programs.assertions, [&](const auto& one) {
@@ -130,6 +127,7 @@ struct Trial {
   bool misses_trigger = false;
   bool may_hide_violation = false;
   bool makes_failed_check = false;
+  sim::programs::TestNames tests{};
 };
 
 class Checker {
@@ -203,6 +201,7 @@ class Checker {
     Trial trial{.cost = CostOf(*report), .recurs = Recurs(*report, monitor_), .doubt = WhyUntested(*report, monitor_)};
     trial.may_hide_violation = MayHideViolation(forms_.front().scenario.plan, *report);
     trial.makes_failed_check = !OmitsFailedCheck(*report, recorded_);
+    if (!report->violation) trial.tests = sim::programs::ReportOf(*report).tests;
     if (report->violation && (trial.recurs || report->known_gap.empty()))
       trial.violation = {report->seed, report->violation->monitor};
     return trial;
@@ -231,12 +230,14 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
   using Result = FixCheck::Result;
   const fix_check::Checker checker(experiment, seed.expected, budget);
   bool has_made_failed_check = false;
+  programs::AwaitedTests awaited(seed.expected.tests);
   FixCheck check{.needed = RunsToRuleOut(ShareOf(seed.rate) / 2)};
   RunFollowingSeeds(
       seed.seed, budget, [&](std::uint64_t other) { return checker.Try(other); },
       [&](fix_check::Trial trial) {
         ++check.seeds;
         has_made_failed_check = has_made_failed_check || trial.makes_failed_check;
+        awaited.Add(trial.tests);
         check.spent += trial.cost;
         check.violated += trial.violation ? 1 : 0;
         check.untriggered += trial.misses_trigger && trial.doubt.empty() ? 1 : 0;
@@ -262,10 +263,13 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
       });
   // A released file has no `inputs`, and its program may state an assertion only when it fails.
   const bool has_held = check.result == Result::kFixed || (check.result == Result::kOutOfBudget && check.held > 0);
-  if (has_held && !has_made_failed_check && !seed.platform.inputs().empty()) {
+  const std::string absent = awaited.First();
+  if (has_held && (!has_made_failed_check || !absent.empty()) && !seed.platform.inputs().empty()) {
     check.result = Result::kUntested;
     check.held = 0;
-    check.doubt = "the test or assertion that failed no longer runs";
+    check.doubt = absent.empty()
+                      ? "the test or assertion that failed no longer runs"
+                      : "the test " + scenarios::Printable(absent) + ", which failed or had not ended, no longer runs";
   }
   // A file without a rate may be a released one, which has always passed beside other bugs.
   if (check.result == Result::kFixed && seed.rate.runs() > 0 &&

@@ -54,6 +54,18 @@ TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
   EXPECT_THAT(Script(1, "fuzz --no-shrink", std::string(kOneInFour) + "sleep 9999; esac"), HasSubstr("hangs for 2m"));
 }
 
+TEST_F(FlakyTests, AStatusOfZeroDoesNotHoldIfTheRunnerDisagrees) {
+  for (const std::string failure :
+       {"--- FAIL: TestA (0s)", "[  FAILED  ] A.B (0 ms)", "FAILED a.py::b\n1 failed, 1 passed in 0.1s",
+        "======\nFAIL: test_a (a.A)\nFAILED (failures=1)"})
+    EXPECT_THAT(Script(2, "run", "echo '" + failure + "'"), HasSubstr("exited with 0, although its test"));
+  Script(2, "fuzz --runs 16", std::string(kOneInFour) + "echo '--- FAIL: TestA (0s)'; esac");
+  Script(2, "run",
+         "echo '= test session starts =\na.py::a PASSED\na.py::b \n1 passed in 0.1s\n! _pytest.outcomes.Exit: !'");
+  EXPECT_THAT(Exits(2, "run -- true -test.v"), HasSubstr("without the line PASS"));
+  Exits(0, "run -- sh -c 'echo PASS' -test.v");
+}
+
 TEST_F(FlakyTests, VariablesAreNoCommandAndNoOutputReplacesTheTest) {
   Exits(3, "run -- A=1");
   Exits(3, "run -- A=1 ./absent");
@@ -90,6 +102,14 @@ TEST_F(FlakyTests, ADeletedTestIsNotFixed) {
   EXPECT_THAT(Exits(0, replay), HasSubstr("FIXED"));
 }
 
+TEST_F(FlakyTests, AParallelSubtestThatAlwaysSkipsNeedNotRunAfterAFix) {
+  Script(1, "fuzz --no-shrink",
+         std::string("echo '=== CONT  TestA/db\n=== CONT  TestA/memory';") + kOneInFour +
+             "exit 2; esac; echo '--- SKIP: TestA/db (0s)\n--- PASS: TestA/memory (0s)'");
+  EXPECT_THAT(Read("found/latest/first.seed"),
+              AllOf(HasSubstr(R"(tests: "TestA/memory")"), Not(HasSubstr(R"(tests: "TestA/db")"))));
+}
+
 TEST_F(FlakyTests, AFixMayBeANewFile) {
   Script(1, "run --save x.seed", "test -e fixture");
   Write("fixture", "");
@@ -97,8 +117,12 @@ TEST_F(FlakyTests, AFixMayBeANewFile) {
 }
 
 TEST_F(FlakyTests, ATestDoesNotSeeItsExports) {
-  Script(1, "run --save x.seed --logs a --files b", "echo * */*; false");
+  Script(1, "run --save x.seed --logs a --files b --junit a.xml", "echo * */*; false");
+  Exits(0, "view x.seed --allow-programs");
   Exits(0, "replay x.seed --allow-programs --logs c");
+  std::filesystem::create_directory(Path("own"));
+  Write("own.xml", "<testsuite/>");
+  Script(0, "run --logs own", "cp own.xml own/");
 }
 
 TEST_F(FlakyTests, AStuckTestIsNamedByAnUnfinishedLine) {

@@ -1,11 +1,12 @@
 // The lines of a test runner name the failed, skipped and unfinished tests.
 #include "tools/programs/clients/runner_output.h"
 
-#include <algorithm>
 #include <string>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
+#include "tools/programs/clients/awaited_tests.h"
 
 namespace runner_output_test {
 namespace {
@@ -20,10 +21,10 @@ RunnerOutput Of(const std::string& text) {
   return output;
 }
 
-bool TriesAgain(const std::string& failure, const std::string& later) {
-  return std::ranges::all_of(Of(failure).Names().suspects, [&](const std::string& test) {
-    return tools::programs::HasTried(Of(later).Names(), test);
-  });
+bool TriesAgain(const std::string& failure, const std::string& later, const std::string& still_later = "") {
+  tools::programs::AwaitedTests awaited(Of(failure).Names().suspects);
+  for (const std::string& run : {later, later, still_later}) awaited.Add(Of(run).Names());
+  return awaited.First().empty();
 }
 
 TEST(RunnerOutput, AFailedTestIsTriedAgainIfItPassesAndNotIfItIsSkipped) {
@@ -42,6 +43,9 @@ TEST(RunnerOutput, AFailedTestIsTriedAgainIfItPassesAndNotIfItIsSkipped) {
              "[gw0] [ 50%] SKIPPED a.py::b"},
         Case{"test_b (a.A.test_b)\nA docstring. ... ", "FAIL\n======\nFAIL: test_b (a.A.test_b)", "ok",
              "skipped 'flaky'"},
+        Case{kPytest + "a.py::b[3 - 2] PASSED\na.py::b[3 - 1] ", "FAILED\nFAILED a.py::b[3 - 1] - no", "PASSED",
+             "SKIPPED"},
+        Case{kPytest + "a.py::b[[1, 2] ", "FAILED\nFAILED a.py::b[[1, 2] - no", "PASSED [100%]", "SKIPPED"},
         Case{"running 1 test\ntest a::b ... ", "FAILED", "ok", "ignored"}}) {
     EXPECT_THAT(Of(one.begins + one.passes).roll.unfinished(), testing::IsEmpty());
     for (const std::string& failure : {one.begins + one.fails, one.begins}) {
@@ -56,11 +60,30 @@ TEST(RunnerOutput, ANameThatAPassingRunLacksIsNotRequired) {
   const std::string brief = kPytest + "a.py ..\n==== warnings summary ====\na.py::old\n";
   EXPECT_TRUE(TriesAgain(brief + "FAILED a.py::b", brief));
   EXPECT_TRUE(TriesAgain("--- PASS: TestA\n--- FAIL: BenchmarkB", "--- PASS: TestA"));
-  EXPECT_TRUE(TriesAgain("=== RUN   TestA/seed=11417", "--- PASS: TestA/seed=982345"));
-  EXPECT_FALSE(TriesAgain("=== RUN   TestA/case_1", "--- PASS: TestA/case_2"));
   const std::string other = "test_a (a.A.test_a) ... ok\n", fixture = other + "======\nERROR: setUpClass (a.B)";
   EXPECT_TRUE(TriesAgain(fixture, "test_b (a.B.test_b) ... ok"));
   EXPECT_FALSE(TriesAgain(fixture, other));
+}
+
+TEST(RunnerOutput, OnlyANameThatChangesFromRunToRunStandsForAnother) {
+  EXPECT_TRUE(TriesAgain("=== RUN   TestA/seed=11417", "--- PASS: TestA/seed=982345", "--- PASS: TestA/seed=7"));
+  EXPECT_TRUE(TriesAgain("=== RUN   TestA/6efd10", "--- PASS: TestA/c4afad", "--- PASS: TestA/01b2e3"));
+  EXPECT_FALSE(TriesAgain("=== RUN   TestA/size=4096", "--- PASS: TestA/size=1024"));
+  EXPECT_FALSE(TriesAgain("=== RUN   TestA/size=4096", "--- PASS: TestA/seed=1", "--- PASS: TestA/seed=2"));
+  EXPECT_FALSE(
+      TriesAgain("=== RUN   TestA/case_1", "--- PASS: TestA/case_2", "--- PASS: TestA/case_2\n--- PASS: TestA/case_3"));
+}
+
+TEST(RunnerOutput, ASubtestOfUnittestIsTriedAgainUnlessItIsSkipped) {
+  for (const std::string dots : {" ... ", "\nA docstring. ... "}) {
+    const std::string test = "test_a (a.A.test_a)" + dots;
+    const auto with = [&](int i, const char* verdict) {
+      return absl::StrCat(test, "\n  test_a (a.A.test_a) (i=", i, ")", dots, verdict);
+    };
+    EXPECT_TRUE(TriesAgain(with(1, "FAIL"), test + "ok"));
+    EXPECT_TRUE(TriesAgain(with(1, "FAIL"), with(2, "skipped 'slow'")));
+    EXPECT_FALSE(TriesAgain(with(1, "FAIL"), with(1, "skipped 'flaky'")));
+  }
 }
 
 TEST(RunnerOutput, TheReasonIsQuotedAlthoughOtherLinesFollow) {
@@ -70,11 +93,19 @@ TEST(RunnerOutput, TheReasonIsQuotedAlthoughOtherLinesFollow) {
 
 TEST(RunnerOutput, TotalsTellThatNothingWasTried) {
   for (const char* total :
-       {"1 skipped, 2 deselected in 0.01s", "== 1 xfailed in 0.01s ==", "== 2 tests collected in 0.01s ==",
-        "test result: ok. 0 passed; 0 failed", "1 test, 0 benchmarks"})
+       {"1 skipped, 2 deselected in 0.01s",
+        "== 1 xfailed in 0.01s ==", "== 2 tests collected in 0.01s ==", "test result: ok. 0 passed; 0 failed",
+        "1 test, 0 benchmarks", "This program contains tests written using Google Test. You can use the",
+        "[----------] Global test environment set-up.\n[  PASSED  ] 6 tests.",
+        "--- PASS: TestA (0s)\n    --- SKIP: TestA/db (0s)",
+        "== test session starts ==\na.py::b \n== no tests ran in 0.01s ==", "ss\nRan 1 test in 0.1s\nOK (skipped=2)",
+        "sx\nRan 2 tests in 0.1s\nOK (skipped=1, expected failures=1)"})
     EXPECT_TRUE(Of(total).roll.HasTriedNone()) << total;
-  for (const char* total : {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s",
-                            "test result: ok. 2 passed;\ntest result: ok. 0 passed;"})
+  for (const char* total :
+       {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s",
+        "test result: ok. 2 passed;\ntest result: ok. 0 passed;", "[  PASSED  ] 6 tests.", "OK (3 tests)",
+        "--- PASS: TestA (0s)\n    --- SKIP: TestA/db (0s)\n    --- PASS: TestA/memory (0s)",
+        "s.\nRan 1 test in 0.1s\nOK (skipped=1)"})
     EXPECT_FALSE(Of(total).roll.HasTriedNone()) << total;
 }
 

@@ -66,7 +66,7 @@ std::string NameOfTest(std::string_view line, const FailureForm& form) {
     line.remove_prefix(size);
   }
   if (!sim::MatchesPattern(form.needs, line)) return "";
-  if (!form.after.empty()) line = line.substr(0, line.find(form.after));
+  if (!form.after.empty()) line = line.substr(0, line.find(form.after, IdOfPytest(std::string(line)).size()));
   const std::string_view margin = form.before == "___" ? " _" : form.before == "--- FAIL: " ? " " : " -,";
   return std::string(WithoutMargins(line, margin)) + (form.after == ")" ? ")" : "");
 }
@@ -94,6 +94,23 @@ std::string WithoutColours(std::string_view printed) {
   for (std::size_t at = line.find(kIntroducer); at != std::string::npos; at = line.find(kIntroducer, at))
     line.erase(at, std::min(line.find_first_not_of("0123456789;", at + kIntroducer.size()), line.size()) - at + 1);
   return line;
+}
+
+std::string IdOfPytest(const std::string& text) {
+  if (!absl::StrContains(text.substr(0, text.find(' ')), ".py::")) return "";
+  std::size_t end = 0;
+  int depth = 0;
+  for (; end < text.size() && (depth > 0 || text[end] != ' '); ++end) {
+    if (text[end] == '[' || text[end] == ']') depth += text[end] == '[' ? 1 : -1;
+  }
+  // A parameter's own brackets need not match.
+  const std::size_t bracket = text.find("] ");
+  return text.substr(0, depth > 0 && bracket != std::string::npos ? bracket + 1 : end);
+}
+
+bool IsFixture(const std::string& name) {
+  return (name.starts_with("setUp") || name.starts_with("tearDown")) && name.ends_with(')') &&
+         absl::StrContains(name, '(');
 }
 
 void FailedTests::Read(std::string_view printed) {

@@ -37,6 +37,8 @@ bool AsksForListOfTests(const std::string& word) {
   return word == "--gtest_list_tests" || word.starts_with("-test.list") || word.starts_with("--test.list");
 }
 
+bool IsOptionOfGo(const std::string& word) { return word.starts_with("-test.") || word.starts_with("--test."); }
+
 class LoneTest final : public Program {
  public:
   LoneTest(Host& host, Setup& setup) : Program(host, setup.plan.programs->machines.front()), setup_(setup) {}
@@ -80,10 +82,8 @@ class LoneTest final : public Program {
           output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
       const std::string unnamed = ending.log.lines.empty() ? exits : exits + ": " + words;
       Fail(what, exits, {.signature = name.empty() ? unnamed : "fails " + name, .exit_status = StatusOf(ending.exit)});
-    } else if (std::ranges::any_of(setup_.plan.programs->machines.front().command, AsksForListOfTests)) {
-      setup_.evidence.Failed(kTheLoneTest, "command only listed its tests");
-    } else if (!output_.roll.unfinished().empty()) {
-      setup_.evidence.Failed(kTheLoneTest, "command ended within the test " + output_.roll.unfinished().back());
+    } else if (const std::string doubt = DoubtAboutSuccess(); !doubt.empty()) {
+      setup_.evidence.Failed(kTheLoneTest, doubt);
     } else {
       host().Announce(facts::AssertionHeld{});
       setup_.evidence.Acknowledged(kTheLoneTest);
@@ -91,14 +91,33 @@ class LoneTest final : public Program {
     return true;
   }
 
-  [[nodiscard]] const RunnerOutput& output() const { return output_; }
+  [[nodiscard]] sim::programs::TestNames Names() const {
+    sim::programs::TestNames names = output_.Names();
+    std::erase_if(names.suspects, [this](const std::string& name) {
+      return usually_skipped_.contains(name) && !output_.failed.all().contains(name);
+    });
+    return names;
+  }
   // A line for each thread of a test that is stuck.
   [[nodiscard]] const std::vector<std::string>& places() const { return places_; }
 
  private:
+  // The command has exited with 0. A pipe into `tee`, or a TestMain of Go, may have lost the runner's status.
+  [[nodiscard]] std::string DoubtAboutSuccess() const {
+    const std::vector<std::string>& command = setup_.plan.programs->machines.front().command;
+    const TestRoll& roll = output_.roll;
+    if (roll.counts_a_failure() && !output_.failed.first().empty())
+      return "command exited with 0, although its test " + output_.failed.first() + " failed";
+    if (std::ranges::any_of(command, AsksForListOfTests)) return "command only listed its tests";
+    if (!roll.unfinished().empty()) return "command ended within the test " + roll.unfinished().back();
+    if (std::ranges::any_of(command, IsOptionOfGo) && !roll.has_total_of_go())
+      return "command exited with 0, but without the line PASS of Go's tests";
+    return "";
+  }
+
   void Review(core::Duration now) {
     if (reports_.has_begun()) return ReportSanitizer();
-    if (!usual_length_) usual_length_ = LengthOfControlRun();
+    if (!usual_length_) MakeControlRun();
     const core::Duration phase = std::max(kPatienceWithTests, kTimesOfControlRun * usual_length_.value_or(now));
     if (!usual_length_ || now >= phase) machine()->EndStalls();
     review_at_ = !usual_length_ ? core::Duration::max() : now < phase ? phase : 2 * phase;
@@ -110,13 +129,15 @@ class LoneTest final : public Program {
                 " for " + rounded(review_at_) + ", although another seed ends after " + rounded(*usual_length_));
   }
 
-  std::optional<core::Duration> LengthOfControlRun() {
+  void MakeControlRun() {
     for (std::uint64_t seed = 1; seed <= kControlRuns && !setup_.plan.programs->is_control; ++seed) {
       const absl::StatusOr<sim::Report> control = RunCalmly(setup_, seed);
       if (!control.ok() || !control->cut_short.empty()) break;
-      if (!control->violation && !control->programs->evidence.front().missing()) return control->simulated;
+      if (control->violation || control->programs->evidence.front().missing()) continue;
+      usual_length_ = control->simulated;
+      usually_skipped_ = control->programs->tests.skipped;
+      return;
     }
-    return std::nullopt;
   }
 
   void ReportSanitizer() {
@@ -140,6 +161,7 @@ class LoneTest final : public Program {
 
   void Fail(const std::string& what, const std::string& briefly, core::Details details) {
     has_failed_ = true;
+    if (output_.roll.MayHideSkips() && !usual_length_) MakeControlRun();
     setup_.evidence.Failed(kTheLoneTest, briefly);
     host().Fail(facts::AssertionFailed{"n0", what}, std::move(details));
   }
@@ -150,6 +172,7 @@ class LoneTest final : public Program {
   std::optional<std::string> test_of_report_;  // empty: several ran at once
   core::Duration review_at_ = kPatienceWithTests;
   std::optional<core::Duration> usual_length_;
+  std::set<std::string> usually_skipped_;
   std::vector<std::string> places_;
   bool has_failed_ = false;
 };
@@ -179,7 +202,7 @@ class LoneTestWorkload final : public Workload {
 
   void Finish(sim::Report& report) override {
     if (test_ == nullptr) return;
-    report.programs->tests = test_->output().Names();
+    report.programs->tests = test_->Names();
     if (report.violation) report.violation->stack = test_->places();
   }
 

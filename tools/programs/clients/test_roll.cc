@@ -6,7 +6,10 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
 #include "sim/pattern.h"
+#include "tools/programs/clients/failed_tests.h"
 
 namespace tools::programs {
 namespace test_roll {
@@ -31,16 +34,6 @@ std::string WordAfter(const std::string& line, Marks marks) {
   return "";
 }
 
-// Of "shop.py::test_pay[prices[0] + 1] PASSED".
-std::string IdOfPytest(const std::string& text) {
-  if (!absl::StrContains(text.substr(0, text.find(' ')), ".py::")) return "";
-  std::size_t end = 0;
-  for (int depth = 0; end < text.size() && (depth > 0 || text[end] != ' '); ++end) {
-    if (text[end] == '[' || text[end] == ']') depth += text[end] == '[' ? 1 : -1;
-  }
-  return text.substr(0, end);
-}
-
 // Of "test_pay (shop.Shop.test_pay) ... ok". A docstring stands before the dots, on a line of its own.
 std::string NameOfUnittest(const std::string& line) {
   const std::string name = line.substr(0, line.find(" ... "));
@@ -54,28 +47,31 @@ std::string WithoutSubtests(const std::string& name) {
   return is_of_go && !absl::StrContains(name, ".py::") ? name.substr(0, name.find('/')) : name;
 }
 
-// A subtest's name may have a random number, or the path of a temporary folder.
-std::string WithoutLongNumbers(std::string name) {
-  constexpr std::size_t kLongestIndex = 3;
-  constexpr const char* kDigits = "0123456789";
-  for (std::size_t at = name.find_first_of(kDigits, WithoutSubtests(name).size()); at != std::string::npos;
-       at = name.find_first_of(kDigits, at + 1)) {
-    const std::size_t size = std::min(name.find_first_not_of(kDigits, at), name.size()) - at;
-    if (size > kLongestIndex) name.replace(at, size, "#");
-  }
-  return name;
-}
-
 // Rust's --list ends with "2 tests, 0 benchmarks".
 bool EndsListOfRust(const std::string& line) {
   return std::ranges::count(line, ' ') == 3 && HasAny(line, {" test, ", " tests, "}) &&
          (line.ends_with(" benchmark") || line.ends_with(" benchmarks"));
 }
 
-// unittest names a fixture, such as "setUpClass (shop.Shop)", only if it fails.
-bool IsFixture(const std::string& name) {
-  return (name.starts_with("setUp") || name.starts_with("tearDown")) && name.ends_with(')') &&
-         absl::StrContains(name, '(');
+// The sum in unittest's "OK (skipped=2, expected failures=1)", or the number in its "Ran 3".
+std::uint64_t SumOfCounts(const std::string& text) {
+  std::uint64_t sum = 0;
+  for (const absl::string_view word : absl::StrSplit(text, absl::ByAnyChar(" =,)"))) {
+    if (std::uint32_t count = 0; absl::SimpleAtoi(word, &count)) sum += count;
+  }
+  return sum;
+}
+
+// "==== 1 passed, 1 skipped in 0.01s ====", and with -q the same without the frame.
+bool IsTotalOfPytest(const std::string& line) {
+  const std::string bare = line.substr(std::min(line.find_first_not_of("= "), line.size()));
+  const std::string counted = bare.substr(bare.find(' ') + 1);
+  const Marks words{"passed",  "failed", "skipped",        "deselected",     "xfailed",
+                    "xpassed", "error",  "test collected", "tests collected"};
+  return sim::MatchesPattern(" in *.*s", bare) &&
+         (bare.starts_with("no tests ran") ||
+          (absl::ascii_isdigit(bare[0]) &&
+           std::ranges::any_of(words, [&](const char* word) { return counted.starts_with(word); })));
 }
 
 }  // namespace
@@ -84,6 +80,8 @@ bool IsFixture(const std::string& name) {
 void TestRoll::Read(const std::string& line) {
   if (!ReadGoOrGoogleTest(line)) ReadPythonOrRust(line);
   ReadTotals(line);
+  ReadTotalsOfPytest(line);
+  ReadTotalsOfUnittest(line);
 }
 
 void TestRoll::Begin(const std::string& name) {
@@ -125,14 +123,14 @@ void TestRoll::ReadPythonOrRust(const std::string& line) {
   // pytest-xdist announces each test, and then prints "[gw0] [ 50%] PASSED shop.py::test_pay".
   const bool is_of_worker = line.starts_with("[gw");
   std::string id =
-      is_in_list_ ? test_roll::IdOfPytest(is_of_worker ? line.substr(line.rfind(' ', line.find(".py::")) + 1) : line)
-                  : "";
+      is_in_list_ ? IdOfPytest(is_of_worker ? line.substr(line.rfind(' ', line.find(".py::")) + 1) : line) : "";
   if (is_in_list_ && line.starts_with("test ") && HasAny(line, {" ... "}))  // Rust: "test shop::pay ... ok"
     id = test_roll::WordAfter(line, {"test "});
   if (id.empty()) id = test_roll::NameOfUnittest(line);
   if (id.empty()) return ReadVerdict(line);
   std::erase(unfinished_, last_);
-  Begin(last_ = id.substr(0, id.find(" - ")));  // pytest's list of failures puts that after a name
+  Begin(last_ = id);
+  subtest_.clear();
   ReadVerdict(is_of_worker ? line.substr(0, line.find(id)) : line.substr(line.find(id) + id.size()));
 }
 
@@ -140,7 +138,13 @@ void TestRoll::ReadPythonOrRust(const std::string& line) {
 // In unittest, a further one is that of a doctest or a fixture.
 void TestRoll::ReadVerdict(const std::string& text) {
   using test_roll::HasAny;
-  if (last_.empty() || text.starts_with("  ")) return;  // unittest indents its subtests
+  if (last_.empty()) return;
+  // unittest indents a subtest, and names it only if it does not pass: "  test_pay (shop.Shop.test_pay) (i=1) ... FAIL"
+  if (text.starts_with("  " + last_ + " ")) {
+    subtest_ = text.substr(0, text.find(" ... ")).substr(2);
+  } else if (text.starts_with("  ")) {
+    return;
+  }
   if (absl::StrContains(last_, ".py::")) {
     const bool is_skipped = HasAny(text, {"SKIPPED", "XFAIL", "XPASS"});
     if (is_in_list_ && (is_skipped || HasAny(text, {"PASSED", "FAILED", "ERROR"}))) End(last_, is_skipped);
@@ -148,30 +152,67 @@ void TestRoll::ReadVerdict(const std::string& text) {
   }
   const std::string dotted = "... " + text + "\n";
   const bool is_skipped = HasAny(dotted, {"... skipped '", "... skipped \"", "... expected failure", "... ignored"});
-  if (is_skipped || HasAny(dotted, {"... ok\n", "... FAIL\n", "... FAILED\n", "... ERROR\n"}))
-    End(std::exchange(last_, ""), is_skipped);
+  if (!is_skipped && !HasAny(dotted, {"... ok\n", "... FAIL\n", "... FAILED\n", "... ERROR\n"})) return;
+  if (!subtest_.empty() && !is_skipped && failed_subtests_.size() < test_roll::kMostTests)
+    failed_subtests_.insert(subtest_);
+  End(std::exchange(subtest_.empty() ? last_ : subtest_, ""), is_skipped);
 }
 
 void TestRoll::ReadTotals(const std::string& line) {
-  if (line.starts_with("Ran ")) tests_of_unittest_ = test_roll::WordAfter(line, {"Ran "});
-  // pytest: "==== 1 passed, 1 skipped in 0.01s ====", and with -q the same without the frame.
-  const std::string bare = line.substr(std::min(line.find_first_not_of("= "), line.size()));
-  const std::string counted = bare.substr(bare.find(' ') + 1);
-  const bool is_of_pytest = sim::MatchesPattern(" in *.*s", bare) &&
-                            (bare.starts_with("no tests ran") ||
-                             (absl::ascii_isdigit(bare[0]) &&
-                              std::ranges::any_of(test_roll::Marks{"passed", "skipped", "deselected", "xfailed",
-                                                                   "test collected", "tests collected"},
-                                                  [&](const char* word) { return counted.starts_with(word); })));
-  if (is_of_pytest || line == "PASS" || line.starts_with("[==========]") || line.starts_with("Ran ") ||
-      line.starts_with("test result: "))
-    unfinished_.clear();
+  if (line == "PASS" || line.starts_with("[==========]") || line.starts_with("test result: ")) unfinished_.clear();
+  if (line.ends_with("PASS")) has_total_of_go_ = true;
+  if (line.starts_with("--- FAIL: ") || line.starts_with("[  FAILED  ] ") || line.starts_with("test result: FAILED"))
+    counts_a_failure_ = true;
+  // GoogleTest counts the tests as passed if their environment has skipped them all.
+  if (line.ends_with("] Global test environment set-up.")) names_each_test_ = true;
   const std::string passes = test_roll::WordAfter(line, {"test result: ok. ", "[  PASSED  ] "});
-  if ((is_of_pytest && absl::StrContains(bare, " passed")) || (!passes.empty() && passes != "0")) counts_a_pass_ = true;
-  if (is_of_pytest || passes == "0" || line.starts_with("testing: warning: no tests to run") ||
-      line.starts_with("Ran 0 tests") || line == "OK (skipped=" + tests_of_unittest_ + ")" ||
-      test_roll::EndsListOfRust(line))
+  if (!passes.empty() && passes != "0" && !names_each_test_) counts_a_pass_ = true;
+  if (!passes.empty() || line.starts_with("testing: warning: no tests to run") || test_roll::EndsListOfRust(line) ||
+      line.starts_with("This program contains tests written using Google Test."))  // its answer to a wrong option
     has_totals_ = true;
+}
+
+void TestRoll::ReadTotalsOfPytest(const std::string& line) {
+  using test_roll::HasAny;
+  if (line.starts_with("!") && HasAny(line, {" _pytest.outcomes.Exit"}) && !last_.empty()) Begin(last_);
+  if (!test_roll::IsTotalOfPytest(line)) return;
+  unfinished_.clear();
+  if (HasAny(line, {" passed"})) counts_a_pass_ = true;
+  if (HasAny(line, {" failed", " error"})) {
+    counts_a_failure_ = true;
+    return;
+  }
+  has_totals_ = true;
+  // --setup-plan names each test, and runs none.
+  if (!counts_a_pass_) std::erase_if(tried_, [](const std::string& name) { return absl::StrContains(name, ".py::"); });
+}
+
+// A class that is skipped as a whole counts as a skip, and not as a test. Then only a dot shows that a test has passed.
+void TestRoll::ReadTotalsOfUnittest(const std::string& line) {
+  if (absl::StrContains(line, ".") && line.find_first_not_of(".sx") == std::string::npos) has_dot_ = true;
+  if (line.starts_with("FAILED (")) counts_a_failure_ = true;
+  if (line.starts_with("Ran ")) {
+    tests_of_unittest_ = test_roll::SumOfCounts(line.substr(0, line.find(" test")));
+    unfinished_.clear();
+  }
+  if (line.starts_with("Ran 0 tests") ||
+      (line.starts_with("OK (") && test_roll::SumOfCounts(line) >= tests_of_unittest_ && !has_dot_))
+    has_totals_ = true;
+}
+
+// Go lets a test pass whose subtests are all skipped.
+bool TestRoll::HasTriedNone() const {
+  const auto has_skipped_subtest = [this](const std::string& name) {
+    const auto next = skipped_.lower_bound(name + "/");
+    return next != skipped_.end() && next->starts_with(name + "/");
+  };
+  return !counts_a_pass_ && (!skipped_.empty() || has_totals_) && std::ranges::all_of(tried_, has_skipped_subtest);
+}
+
+bool TestRoll::MayHideSkips() const {
+  return std::ranges::any_of(unfinished_, [this](const std::string& name) {
+    return continued_.contains(name) && name != test_roll::WithoutSubtests(name);
+  });
 }
 
 std::string TestRoll::Running() const {
@@ -187,25 +228,15 @@ sim::programs::TestNames TestRoll::Names(std::set<std::string> failed) const {
   constexpr std::size_t kMostSuspects = 100;
   sim::programs::TestNames names{tried_, skipped_};
   failed.insert(unfinished_.begin(), unfinished_.end());
+  failed.insert(failed_subtests_.begin(), failed_subtests_.end());
   for (const std::string& name : failed) {
     // Go does not say whether an earlier subtest of a stuck test was skipped.
     const bool may_be_skipped = name != test_roll::WithoutSubtests(name) && std::ranges::count(unfinished_, name) > 0 &&
                                 name != unfinished_.back() && !continued_.contains(name);
-    const bool is_named = tried_.contains(name) || (test_roll::IsFixture(name) && !tried_.empty());
+    const bool is_named = tried_.contains(name) || (IsFixture(name) && !tried_.empty());
     if (is_named && !may_be_skipped && names.suspects.size() < kMostSuspects) names.suspects.push_back(name);
   }
   return names;
-}
-
-bool HasTried(const sim::programs::TestNames& names, const std::string& suspect) {
-  if (names.tried.contains(suspect) || names.skipped.contains(suspect)) return names.tried.contains(suspect);
-  if (test_roll::IsFixture(suspect)) {
-    const std::string scope = suspect.substr(suspect.find('('), suspect.size() - suspect.find('(') - 1);
-    return std::ranges::any_of(names.tried, [&](const std::string& one) {
-      return absl::StrContains(one, scope + ".") || one.ends_with(scope + ")");
-    });
-  }
-  return std::ranges::count(names.tried, test_roll::WithoutLongNumbers(suspect), test_roll::WithoutLongNumbers) > 0;
 }
 
 }  // namespace tools::programs

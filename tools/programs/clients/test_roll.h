@@ -4,6 +4,7 @@
 // that FailedTests would give it.
 #pragma once
 
+#include <cstdint>
 #include <set>
 #include <string>
 #include <vector>
@@ -21,15 +22,19 @@ class TestRoll {
   [[nodiscard]] std::string Running() const;
   [[nodiscard]] const std::vector<std::string>& unfinished() const { return unfinished_; }
   [[nodiscard]] sim::programs::TestNames Names(std::set<std::string> failed) const;
-  [[nodiscard]] bool HasTriedNone() const {
-    return tried_.empty() && !counts_a_pass_ && (!skipped_.empty() || has_totals_);
-  }
+  [[nodiscard]] bool HasTriedNone() const;
+  // Parallel subtests of Go seem unfinished until all have ended, even those that were skipped.
+  [[nodiscard]] bool MayHideSkips() const;
+  [[nodiscard]] bool counts_a_failure() const { return counts_a_failure_; }
+  [[nodiscard]] bool has_total_of_go() const { return has_total_of_go_; }
 
  private:
   bool ReadGoOrGoogleTest(const std::string& line);
   void ReadPythonOrRust(const std::string& line);
   void ReadVerdict(const std::string& text);
   void ReadTotals(const std::string& line);
+  void ReadTotalsOfPytest(const std::string& line);
+  void ReadTotalsOfUnittest(const std::string& line);
   void Begin(const std::string& name);
   void End(const std::string& name, bool is_skipped);
 
@@ -37,12 +42,12 @@ class TestRoll {
   std::set<std::string> continued_;      // the parallel tests of Go
   std::vector<std::string> unfinished_;  // in the order of their beginnings, without paused ones
   std::string last_;                     // of Python or Rust: the one whose verdict comes next
-  std::string tests_of_unittest_;        // their number
-  bool has_totals_ = false, counts_a_pass_ = false;
+  std::string subtest_;                  // of unittest: likewise
+  std::set<std::string> failed_subtests_;
+  std::uint64_t tests_of_unittest_ = UINT64_MAX;
+  bool has_totals_ = false, counts_a_pass_ = false, counts_a_failure_ = false;
+  bool has_total_of_go_ = false, names_each_test_ = false, has_dot_ = false;
   bool is_in_list_ = false;  // of pytest or Rust: after the heading, and before the summary that repeats names
 };
-
-// Whether a run has tried a suspect of another run.
-bool HasTried(const sim::programs::TestNames& names, const std::string& suspect);
 
 }  // namespace tools::programs
