@@ -33,7 +33,16 @@ absl::Status PrepareFolderOfDisks(const std::string& folder) {
   return absl::InvalidArgumentError("--files " + scenarios::Printable(folder) + ": want a new or empty folder");
 }
 
-// pytest searches the whole checkout, so an export would change the next run.
+// Empty: the whole path exists.
+std::string OutermostNewFolder(const std::filesystem::path& path) {
+  std::filesystem::path folder;
+  for (const std::filesystem::path& part : path) {
+    if (std::error_code ignored; !std::filesystem::exists(folder /= part, ignored)) return folder.string();
+  }
+  return "";
+}
+
+// pytest searches the whole checkout, so a new folder would change the next run. A test may need an older one.
 absl::Status HideFromTests(const std::string& folder) {
   return scenarios::WriteFile(folder + "/" + sim::programs::kMarkOfExports,
                               "While this file is here, the tests that faultline runs do not see this folder.\n");
@@ -97,16 +106,12 @@ absl::Status Exports::Prepare(const sim::Plan& plan) {
     return absl::InvalidArgumentError(FirstExport(options_) + ": " + plan.name +
                                       " runs no programs; --recording writes its events");
   }
-  std::vector<std::string> new_folders;  // a test may need one that exists already
-  for (const std::string& folder : {options_.files, options_.logs}) {
-    if (std::error_code ignored; !folder.empty() && !std::filesystem::exists(folder, ignored))
-      new_folders.push_back(folder);
-  }
+  const std::set new_folders{OutermostNewFolder(options_.files), OutermostNewFolder(options_.logs)};
   absl::Status status = PrepareFolderOfDisks(options_.files);
   if (status.ok()) status = CreateExportFolder("--logs", options_.logs);
   status.Update(CheckOutputs(outputs_, inputs_));
   for (const std::string& folder : new_folders) {
-    if (status.ok() && sim::programs::IsLoneTest(plan)) status = HideFromTests(folder);
+    if (status.ok() && !folder.empty() && sim::programs::IsLoneTest(plan)) status = HideFromTests(folder);
   }
   if (options_.logs.empty()) return status;
   old_logs_ = NodesWithLogsIn(options_.logs);
