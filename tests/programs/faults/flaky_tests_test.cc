@@ -55,14 +55,15 @@ TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
 }
 
 TEST_F(FlakyTests, AStatusOfZeroDoesNotHoldIfTheRunnerDisagrees) {
-  for (const std::string failure :
-       {"--- FAIL: TestA (0s)", "[  FAILED  ] A.B (0 ms)", "FAILED a.py::b\n1 failed, 1 passed in 0.1s",
-        "======\nFAIL: test_a (a.A)\nFAILED (failures=1)"})
+  for (const std::string failure : {"--- FAIL: TestA (0s)", "[  FAILED  ] A.B (0 ms)",
+                                    "[  FAILED  ] 0 tests, listed below:", "FAILED a.py::b\n1 failed, 1 passed in 0.1s",
+                                    "======\nFAIL: test_a (a.A)\nFAILED (failures=1)"})
     EXPECT_THAT(Script(2, "run", "echo '" + failure + "'"), HasSubstr("exited with 0, although its test"));
   Script(2, "fuzz --runs 16", std::string(kOneInFour) + "echo '--- FAIL: TestA (0s)'; esac");
   Script(2, "run",
          "echo '= test session starts =\na.py::a PASSED\na.py::b \n1 passed in 0.1s\n! _pytest.outcomes.Exit: !'");
   EXPECT_THAT(Exits(2, "run -- true -test.v"), HasSubstr("without the line PASS"));
+  Script(0, "run", "echo '5 passed, 0 failed in 0.1s'");
   Exits(0, "run -- sh -c 'echo PASS' -test.v");
 }
 
@@ -76,6 +77,9 @@ TEST_F(FlakyTests, VariablesAreNoCommandAndNoOutputReplacesTheTest) {
 
 TEST_F(FlakyTests, SkippedTestsDoNotHold) {
   Script(2, "run", "echo '--- SKIP: TestA (0.00s)'");
+  const std::string table = "echo '--- PASS: TestA (0s)\n    --- SKIP: TestA/db (0s)'";
+  EXPECT_THAT(Script(2, "run", table), HasSubstr("whose subtests were all skipped"));
+  Script(0, "run", table + "; echo '    --- PASS: TestA/memory (0s)'");
   Script(2, "run", "echo 'Ran 2 tests in 0.1s\n\nOK (skipped=2)'");
   Script(0, "run", "echo 'Ran 2 tests in 0.1s\n\nOK (skipped=1)'");
   Script(2, "run", "echo '==== 1 deselected in 0.01s ===='; exit 5");
@@ -119,7 +123,7 @@ TEST_F(FlakyTests, AFixMayBeANewFile) {
 TEST_F(FlakyTests, ATestDoesNotSeeItsExports) {
   Script(1, "run --save x.seed --logs a --files b --junit a.xml", "echo * */*; false");
   Exits(0, "view x.seed --allow-programs");
-  Exits(0, "replay x.seed --allow-programs --logs c");
+  Exits(0, "replay x.seed --allow-programs --logs c/d");
   std::filesystem::create_directory(Path("own"));
   Write("own.xml", "<testsuite/>");
   Script(0, "run --logs own", "cp own.xml own/");

@@ -46,6 +46,8 @@ TEST(RunnerOutput, AFailedTestIsTriedAgainIfItPassesAndNotIfItIsSkipped) {
         Case{kPytest + "a.py::b[3 - 2] PASSED\na.py::b[3 - 1] ", "FAILED\nFAILED a.py::b[3 - 1] - no", "PASSED",
              "SKIPPED"},
         Case{kPytest + "a.py::b[[1, 2] ", "FAILED\nFAILED a.py::b[[1, 2] - no", "PASSED [100%]", "SKIPPED"},
+        Case{std::string(R"({"Output":"=== RUN   TestA\n"})") + "\n", R"({"Output":"--- FAIL: TestA (0s)\n"})",
+             R"({"Output":"--- PASS: TestA (0s)\n"})", R"({"Output":"--- SKIP: TestA (0s)\n"})"},
         Case{"running 1 test\ntest a::b ... ", "FAILED", "ok", "ignored"}}) {
     EXPECT_THAT(Of(one.begins + one.passes).roll.unfinished(), testing::IsEmpty());
     for (const std::string& failure : {one.begins + one.fails, one.begins}) {
@@ -97,15 +99,14 @@ TEST(RunnerOutput, TotalsTellThatNothingWasTried) {
         "== 1 xfailed in 0.01s ==", "== 2 tests collected in 0.01s ==", "test result: ok. 0 passed; 0 failed",
         "1 test, 0 benchmarks", "This program contains tests written using Google Test. You can use the",
         "[----------] Global test environment set-up.\n[  PASSED  ] 6 tests.",
-        "--- PASS: TestA (0s)\n    --- SKIP: TestA/db (0s)",
+        "--- PASS: TestA (0s)\ntesting: warning: no tests to run\nPASS",
         "== test session starts ==\na.py::b \n== no tests ran in 0.01s ==", "ss\nRan 1 test in 0.1s\nOK (skipped=2)",
         "sx\nRan 2 tests in 0.1s\nOK (skipped=1, expected failures=1)"})
     EXPECT_TRUE(Of(total).roll.HasTriedNone()) << total;
-  for (const char* total :
-       {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s",
-        "test result: ok. 2 passed;\ntest result: ok. 0 passed;", "[  PASSED  ] 6 tests.", "OK (3 tests)",
-        "--- PASS: TestA (0s)\n    --- SKIP: TestA/db (0s)\n    --- PASS: TestA/memory (0s)",
-        "s.\nRan 1 test in 0.1s\nOK (skipped=1)"})
+  for (const char* total : {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s",
+                            "test result: ok. 2 passed;\ntest result: ok. 0 passed;", "[  PASSED  ] 6 tests.",
+                            "OK (3 tests)", "--- PASS: TestA (0s)\nPASS\ntesting: warning: no tests to run\nPASS",
+                            "s.\nRan 1 test in 0.1s\nOK (skipped=1)"})
     EXPECT_FALSE(Of(total).roll.HasTriedNone()) << total;
 }
 

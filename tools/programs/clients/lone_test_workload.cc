@@ -106,8 +106,10 @@ class LoneTest final : public Program {
   [[nodiscard]] std::string DoubtAboutSuccess() const {
     const std::vector<std::string>& command = setup_.plan.programs->machines.front().command;
     const TestRoll& roll = output_.roll;
-    if (roll.counts_a_failure() && !output_.failed.first().empty())
-      return "command exited with 0, although its test " + output_.failed.first() + " failed";
+    const std::string& failed = output_.failed.first();
+    if (roll.counts_a_failure())
+      return "command exited with 0, although its test" + (failed.empty() ? "s" : " " + failed) + " failed";
+    if (roll.HasSkippedAllSubtests()) return "command ran only tests whose subtests were all skipped";
     if (std::ranges::any_of(command, AsksForListOfTests)) return "command only listed its tests";
     if (!roll.unfinished().empty()) return "command ended within the test " + roll.unfinished().back();
     if (std::ranges::any_of(command, IsOptionOfGo) && !roll.has_total_of_go())

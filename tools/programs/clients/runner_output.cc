@@ -4,12 +4,29 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/escaping.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_replace.h"
+#include "scenarios/format/text.h"
 #include "sim/pattern.h"
 #include "tools/programs/console.h"
 
 namespace tools::programs {
+namespace {
+
+// Go's test2json wraps each line: {"Action":"output","Test":"TestPay","Output":"=== RUN   TestPay\n"}
+std::string WithoutJsonOfGo(const std::string& line) {
+  constexpr std::string_view kBefore = R"("Output":")", kAfter = R"(\n")";
+  const std::size_t begin = line.find(kBefore), end = line.rfind(kAfter);
+  if (!line.starts_with('{') || end == std::string::npos || begin > end) return line;
+  std::string plain;
+  return absl::CUnescape(line.substr(0, end).substr(begin + kBefore.size()), &plain)
+             ? scenarios::Printable(absl::StrReplaceAll(plain, {{"\t", " "}}))
+             : line;
+}
+
+}  // namespace
 
 // After "goroutine 7 [chan receive]:", each frame has a line such as "shop.TestPay.func1()" and an indented one such as
 // "/src/shop_test.go:12 +0x4a".
@@ -49,12 +66,12 @@ sim::programs::TestNames RunnerOutput::Names() const {
 void RunnerOutput::Read(const std::string& printed) {
   constexpr int kLinesOfGoogleTest = 5;
   constexpr std::size_t kLongestLine = 200, kMessagesOfGo = 3;
-  const std::string line = WithoutColours(printed);
+  const std::string line = WithoutColours(WithoutJsonOfGo(printed));
   const auto begins = [&](std::initializer_list<const char*> beginnings) {
     return std::ranges::any_of(beginnings, [&](const char* beginning) { return line.starts_with(beginning); });
   };
   const bool had_failed = !failed.first().empty();
-  failed.Read(printed);
+  failed.Read(line);
   roll.Read(line);
 
   // Go does not mark a failure among a test's messages, so the last ones are quoted. The messages follow the verdict,

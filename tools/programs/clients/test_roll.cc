@@ -160,6 +160,9 @@ void TestRoll::ReadVerdict(const std::string& text) {
 
 void TestRoll::ReadTotals(const std::string& line) {
   if (line == "PASS" || line.starts_with("[==========]") || line.starts_with("test result: ")) unfinished_.clear();
+  // If a filter matches none of its subtests, a test of Go passes before this warning.
+  const bool matches_none = line.starts_with("testing: warning: no tests to run");
+  if (matches_none && !has_total_of_go_) tried_.clear();
   if (line.ends_with("PASS")) has_total_of_go_ = true;
   if (line.starts_with("--- FAIL: ") || line.starts_with("[  FAILED  ] ") || line.starts_with("test result: FAILED"))
     counts_a_failure_ = true;
@@ -167,7 +170,7 @@ void TestRoll::ReadTotals(const std::string& line) {
   if (line.ends_with("] Global test environment set-up.")) names_each_test_ = true;
   const std::string passes = test_roll::WordAfter(line, {"test result: ok. ", "[  PASSED  ] "});
   if (!passes.empty() && passes != "0" && !names_each_test_) counts_a_pass_ = true;
-  if (!passes.empty() || line.starts_with("testing: warning: no tests to run") || test_roll::EndsListOfRust(line) ||
+  if (!passes.empty() || matches_none || test_roll::EndsListOfRust(line) ||
       line.starts_with("This program contains tests written using Google Test."))  // its answer to a wrong option
     has_totals_ = true;
 }
@@ -179,7 +182,8 @@ void TestRoll::ReadTotalsOfPytest(const std::string& line) {
   unfinished_.clear();
   if (HasAny(line, {" passed"})) counts_a_pass_ = true;
   if (HasAny(line, {" failed", " error"})) {
-    counts_a_failure_ = true;
+    // pytest leaves out a count of 0, but other programs print such lines too.
+    if (!HasAny(" " + line, {" 0 "})) counts_a_failure_ = true;
     return;
   }
   has_totals_ = true;
@@ -190,7 +194,7 @@ void TestRoll::ReadTotalsOfPytest(const std::string& line) {
 // A class that is skipped as a whole counts as a skip, and not as a test. Then only a dot shows that a test has passed.
 void TestRoll::ReadTotalsOfUnittest(const std::string& line) {
   if (absl::StrContains(line, ".") && line.find_first_not_of(".sx") == std::string::npos) has_dot_ = true;
-  if (line.starts_with("FAILED (")) counts_a_failure_ = true;
+  if (line.starts_with("FAILED (failures=") || line.starts_with("FAILED (errors=")) counts_a_failure_ = true;
   if (line.starts_with("Ran ")) {
     tests_of_unittest_ = test_roll::SumOfCounts(line.substr(0, line.find(" test")));
     unfinished_.clear();
@@ -200,13 +204,12 @@ void TestRoll::ReadTotalsOfUnittest(const std::string& line) {
     has_totals_ = true;
 }
 
-// Go lets a test pass whose subtests are all skipped.
-bool TestRoll::HasTriedNone() const {
+bool TestRoll::HasSkippedAllSubtests() const {
   const auto has_skipped_subtest = [this](const std::string& name) {
     const auto next = skipped_.lower_bound(name + "/");
     return next != skipped_.end() && next->starts_with(name + "/");
   };
-  return !counts_a_pass_ && (!skipped_.empty() || has_totals_) && std::ranges::all_of(tried_, has_skipped_subtest);
+  return !tried_.empty() && std::ranges::all_of(tried_, has_skipped_subtest);
 }
 
 bool TestRoll::MayHideSkips() const {

@@ -22,7 +22,11 @@ class TestRoll {
   [[nodiscard]] std::string Running() const;
   [[nodiscard]] const std::vector<std::string>& unfinished() const { return unfinished_; }
   [[nodiscard]] sim::programs::TestNames Names(std::set<std::string> failed) const;
-  [[nodiscard]] bool HasTriedNone() const;
+  [[nodiscard]] bool HasTriedNone() const {
+    return tried_.empty() && !counts_a_pass_ && (!skipped_.empty() || has_totals_);
+  }
+  // Go lets such a test pass, and does not tell whether it has checks of its own.
+  [[nodiscard]] bool HasSkippedAllSubtests() const;
   // Parallel subtests of Go seem unfinished until all have ended, even those that were skipped.
   [[nodiscard]] bool MayHideSkips() const;
   [[nodiscard]] bool counts_a_failure() const { return counts_a_failure_; }
