@@ -37,7 +37,8 @@ absl::Status PrepareFolderOfDisks(const std::string& folder) {
 std::string OutermostNewFolder(const std::filesystem::path& path) {
   std::filesystem::path folder;
   for (const std::filesystem::path& part : path) {
-    if (std::error_code ignored; !std::filesystem::exists(folder /= part, ignored)) return folder.string();
+    folder /= part;
+    if (std::error_code ignored; !std::filesystem::exists(folder, ignored)) return folder.string();
   }
   return "";
 }
