@@ -626,7 +626,7 @@ void DescribeFuzz(Command& command) {
       "corpus, unless the program has changed. Shards joined by `faultline merge` equal the unsharded campaign\n"
       "if none of them stopped at a violation: use --keep-going.\n"
       "Exit status: 0 nothing found, 1 violations, 2 a run was inconclusive or none was made, 3 could not run,\n"
-      "4 a repeated run gave another digest.\n"
+      "4 a repeated run gave another digest. Untested runs give 2 only if their scenario has no tested one.\n"
       "Examples:\n"
       "  faultline fuzz --for 10m\n"
       "  faultline fuzz --keep-going -- ./queue_test\n"
