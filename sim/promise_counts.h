@@ -14,8 +14,9 @@ struct PromiseCounts {
   // The changes from before that time.
   std::uint64_t tried = 0;
   std::uint64_t acknowledged = 0;
-  std::uint64_t kept = 0;  // a later result has shown their effect
-  std::string unused{};    // a node that the fault stopped before its first request
+  std::uint64_t kept = 0;    // a later result has shown their effect
+  std::string unused{};      // a node that the fault stopped before its first request
+  bool ends_window = false;  // `at` is the end of a fault that stops no process
 };
 
 }  // namespace sim

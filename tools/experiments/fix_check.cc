@@ -151,7 +151,7 @@ class Checker {
           invariants::HasTraits(trial.violation->monitor, invariants::kOfHealedCore))
         continue;
       if (!report.ok() || report->violation || !report->cut_short.empty() || trial.may_hide_violation) break;
-      if (MissesPromise(form.scenario.plan, *report, monitor_)) {
+      if (MissesPromise(form.scenario.plan, *report, monitor_) && !RefusesUnderFault(form, *report, trial)) {
         trial.doubt = "no change was acknowledged before " + report->promises->fault;
         break;
       }
@@ -193,6 +193,16 @@ class Checker {
   }
 
  private:
+  // A fix may be to refuse a change, as on a full disk. This run has served before its end. So a slow start is not the
+  // reason if the change also fails when it comes, with its fault, after that end. The trial pays for this run.
+  bool RefusesUnderFault(const Experiment& form, const sim::Report& report, Trial& trial) const {
+    if (!report.promises->ends_window || !trial.doubt.empty()) return false;
+    const absl::StatusOr<sim::Report> late = Run(Delayed(form, report.simulated), PlainRequest(report.seed, budget_));
+    const Trial control = TrialOf(late);
+    trial.cost += control.cost;
+    return late.ok() && control.doubt.empty() && MissesPromise(form.scenario.plan, *late, monitor_);
+  }
+
   [[nodiscard]] Trial TrialOf(const absl::StatusOr<sim::Report>& report) const {
     if (!report.ok()) {
       const std::string error(report.status().message());

@@ -185,7 +185,7 @@ void Promises::AddTo(sim::Report& report, absl::FunctionRef<std::uint64_t(const 
     CHECK(kept <= acknowledged);
     if (kept == 0 && report.promises) continue;
     report.promises = std::make_shared<sim::PromiseCounts>(
-        sim::PromiseCounts{name, end, CountUntil(tried_, end), acknowledged, kept});
+        sim::PromiseCounts{name, end, CountUntil(tried_, end), acknowledged, kept, "", begin < end});
     if (kept > 0) return;
   }
 }

@@ -18,15 +18,16 @@ using testing::HasSubstr;
 constexpr const char* kScenario = R"(
   cluster { programs { nodes: 1 recovery_timeout: "1s" $PROGRAM } kernel { tcp_splits: "0%" } disk { sync_latency: "20ms" } }
   workload { clients: 1 keys: 2 think: "100ms" client { command: "'$GUESTS/register_store' client correct" } }
-  faults { kind: "crash" when: "Replied 'write'" lasts: "1s" params { key: "keeps" value: "synced" } }
+  faults { $FAULT }
   run { duration: "1s" })";
 
 class FixOfPrograms : public testing::Test, public harness::Workspace {
  protected:
   // The checkout "a" has a faulty server, and its finding.
   void Record(const std::string& program = R"(command: "./server")") {
-    Build("a", "early_reply");
-    Write("a/sim/s.txtpb", absl::StrReplaceAll(kScenario, {{"$PROGRAM", program}, {"$GUESTS", GUESTS}}));
+    Build("a", bug);
+    Write("a/sim/s.txtpb",
+          absl::StrReplaceAll(kScenario, {{"$PROGRAM", program}, {"$GUESTS", GUESTS}, {"$FAULT", fault}}));
     fs::create_directories(Path("a/tests/seeds"));
     Exits(1, "run a/sim/s.txtpb --allow-programs --seeds 1..3 --save found.seed");
     Exits(0, "shrink found.seed --allow-programs --quiet --max-events 600000 -o a/tests/seeds/x.seed");
@@ -45,6 +46,9 @@ class FixOfPrograms : public testing::Test, public harness::Workspace {
     EXPECT_THAT(Replay(1, "b"), ContainsRegex("programs .*/b/sim/server"));
     EXPECT_THAT(Replay(0, "a"), ContainsRegex("FIXED .*programs .*/a/sim/server"));
   }
+
+  std::string bug = "early_reply";
+  std::string fault = R"(kind: "crash" when: "Replied 'write'" lasts: "1s" params { key: "keeps" value: "synced" })";
 };
 
 TEST_F(FixOfPrograms, ALogLineFixesNothingAndNeitherDoesRefusingToWork) {
@@ -55,6 +59,18 @@ TEST_F(FixOfPrograms, ALogLineFixesNothingAndNeitherDoesRefusingToWork) {
   EXPECT_THAT(Replay(1, "a"), HasSubstr("DIVERGED"));
   Build("a", "refuses write 0");
   EXPECT_NE(Faultline("replay --allow-programs --expect holds --max-events 500000 a/tests/seeds").code, 0);
+}
+
+TEST_F(FixOfPrograms, RefusingAChangeUnderAFaultIsAFixAndASlowerStartIsNot) {
+  bug = "hides_full_disk";
+  fault = R"(kind: "disk_full" at: "10ms" lasts: "900ms")";
+  Record();
+  Build("a", "admits_full_disk");
+  EXPECT_THAT(Replay(0, "a"), HasSubstr("FIXED"));
+  Build("a", bug, "for i in $(seq 15); do echo >log$i; sleep 0.1; done");
+  EXPECT_THAT(Replay(2, "a"), HasSubstr("no change was acknowledged before the end of the fault"));
+  Build("a", "refuses write 0");
+  EXPECT_THAT(Replay(2, "a"), HasSubstr("UNDECIDED"));
 }
 
 TEST_F(FixOfPrograms, ASecondCheckoutNeverRunsTheFirstOnesProgram) {

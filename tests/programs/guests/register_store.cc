@@ -1,6 +1,7 @@
 // A key-value server with one file for each key, and its client program. Each can have a planted mistake.
 //
 //   register_store server correct|no_file_sync|no_directory_sync|early_reply|aborts|quits|stalls|lags|starts_once
+//   register_store server hides_full_disk|admits_full_disk
 //   register_store client correct|sticks|denies|babbles|rambles|prefers_n1|ends_lines
 //   register_store server|client refuses|ignores|fakes read|write FROM_SECOND
 //   register_store clock|spin|unknown_call
@@ -51,8 +52,13 @@ using Value = char[24];
 
 void Store(int folder, const char* key, const Value& value, int peer) {
   const bool renames = Is("correct") || Is("no_directory_sync");
-  const auto file = static_cast<int>(Must(open(renames ? "new" : key, O_WRONLY | O_CREAT, 0600), "open"));
-  Must(write(file, value, sizeof value), "write");
+  const int file = open(renames ? "new" : key, O_WRONLY | O_CREAT, 0600);
+  const long written = file < 0 ? file : write(file, value, sizeof value);
+  if (written < 0 && (Is("hides_full_disk") || Is("admits_full_disk"))) {
+    close(file);
+    return SendText(peer, Is("hides_full_disk") ? value : "no");
+  }
+  Must(written, file < 0 ? "open" : "write");
   if (Is("early_reply")) SendText(peer, value);
   if (!Is("no_file_sync")) Must(fsync(file), "fsync");
   close(file);
