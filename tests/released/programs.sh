@@ -21,4 +21,6 @@ keeps_verdict() {
 for file in ./*/programs/*.seed; do keeps_verdict "$file"; done
 # These crash only if a file of /proc is missing, which the next edition of the simulated kernel added.
 for file in ./*/old_kernel.seed; do keeps_verdict "$file" --allow-programs; done
+# A pack brings its programs, so its digest must be equal.
+for file in ./*/*.pack; do "$program" replay --progress never --allow-programs "$file"; done
 exit "$status"

@@ -21,7 +21,7 @@ corrected() {
   [ "$(grep -c 'a listed correction of applications' out)" = $# ] || fail "$(cat out)"
 }
 
-cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a8fac" "$work"
+cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a8fac" "$here/6f14f5dc" "$work"
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
@@ -51,6 +51,12 @@ grep -q '^fuzz  *6 runs  0 as expected  6 violated' out || fail "$(cat out)"
 grep -q '^raft kv  holds  48 facts, 3 nodes' out || fail "$(cat out)"
 
 cd ../3a7a8fac
+"$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
+grep -qx '6 files: 6 reproduced' out || fail "$(cat out)"
+"$build/faultline" merge joined corpus --sightings sightings.txtpb >out || [ $? = 1 ] || fail "$(cat out)"
+grep -q '^fuzz  *10 runs  9 as expected  1 violated' out || fail "$(cat out)"
+
+cd ../6f14f5dc
 "$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
 grep -qx '6 files: 6 reproduced' out || fail "$(cat out)"
 "$build/faultline" merge joined corpus --sightings sightings.txtpb >out || [ $? = 1 ] || fail "$(cat out)"
