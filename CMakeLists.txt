@@ -29,10 +29,14 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 
 find_program(CCACHE ccache)
 if(CCACHE AND NOT FAULTLINE_PROFILE)
-  # Checkouts share objects compiled without debug information or precompiled headers. Those headers need the
-  # sloppiness settings.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_BASEDIR=${PROJECT_SOURCE_DIR}
-    CCACHE_SLOPPINESS=pch_defines,time_macros ${CCACHE})
+  # Checkouts share their objects, as long as no source has an absolute path (tools/cmake/unity.cmake). Precompiled
+  # headers need the sloppiness settings. They also need CCACHE_DEPEND: after a change of only comments, ccache would
+  # return the old result, in which `#pragma once` does not recognise the changed file.
+  set(CACHE_SETTINGS CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_DEPEND=true CCACHE_SLOPPINESS=pch_defines,time_macros)
+  if(EXISTS ${PROJECT_SOURCE_DIR}/build/developer)
+    list(APPEND CACHE_SETTINGS CCACHE_MAXSIZE=20G)  # room for all presets
+  endif()
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env ${CACHE_SETTINGS} ${CCACHE})
   if(CMAKE_CXX_COMPILER_ID MATCHES Clang)  # it would refuse a cached header after a source's time has changed
     list(APPEND CMAKE_CXX_COMPILE_OPTIONS_CREATE_PCH -Xclang -fno-pch-timestamp)
   endif()
@@ -58,6 +62,7 @@ endif()
 if(FAULTLINE_SANITIZE)
   add_compile_options(-fsanitize=${FAULTLINE_SANITIZE} -fno-sanitize-recover=all -fno-omit-frame-pointer)
   add_link_options(-fsanitize=${FAULTLINE_SANITIZE})
+  add_compile_options(-fdebug-prefix-map=${PROJECT_SOURCE_DIR}=.)  # or ccache would keep an object for each checkout
   # GCC 12 mistakes sanitizer instrumentation for uses of uninitialised values, and its manual advises against -Werror
   # with -fsanitize. The other builds keep this warning.
   if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
@@ -272,3 +277,5 @@ if(FAULTLINE_TESTS)
     add_subdirectory(tests/benchmarks)
   endif()
 endif()
+
+include(tools/cmake/unity.cmake)  # last, when all targets have their sources

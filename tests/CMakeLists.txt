@@ -18,19 +18,22 @@ if(FAULTLINE_SANITIZE AND CMAKE_CXX_COMPILER_ID MATCHES Clang)
   endif()
 endif()
 
-# Paths go into a header that only the tests that need them include. All other tests then compile identically in every
-# checkout, so ccache finds them.
+# Only one small object has the paths of this checkout (paths.h), so that ccache finds all others in every checkout.
 set(FAULTLINE_PROGRAM ${CMAKE_BINARY_DIR}/faultline)
 if(FAULTLINE_SANITIZER_TESTS)
   set(FAULTLINE_PROGRAM ${CMAKE_CURRENT_BINARY_DIR}/sanitizers/faultline)
 endif()
-configure_file(paths.h.in ${CMAKE_CURRENT_BINARY_DIR}/paths.h @ONLY)
+add_library(faultline_test_paths STATIC paths.cc)
+target_compile_definitions(faultline_test_paths PRIVATE SOURCE_PATH="${CMAKE_SOURCE_DIR}" BUILD_PATH="${CMAKE_BINARY_DIR}"
+  PROGRAM_PATH="${FAULTLINE_PROGRAM}")
+target_link_libraries(faultline_test_paths PRIVATE absl::strings)
 
 # Helpers that several test programs use.
 file(GLOB HARNESS CONFIGURE_DEPENDS harness/*.cc consistency/*.cc)
 list(FILTER HARNESS EXCLUDE REGEX "_test.cc$")
 add_library(faultline_harness STATIC ${HARNESS})
-target_link_libraries(faultline_harness PUBLIC faultline_scenarios faultline_protocols faultline_consistency)
+target_link_libraries(faultline_harness PUBLIC faultline_scenarios faultline_protocols faultline_consistency
+  faultline_test_paths)
 target_compile_options(faultline_harness PRIVATE $<$<CONFIG:Release>:-Og>)  # like the tests
 file(GLOB ORACLE CONFIGURE_DEPENDS consistency/*.cc)
 list(FILTER ORACLE EXCLUDE REGEX "_test.cc$")  # a source with options of its own would leave its unity group
@@ -75,7 +78,6 @@ add_dependencies(quick_tests lint_planted lint_innocent lint_colliding)
 
 # Most tests include these. An edit of one of them rebuilds every test.
 set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/run.h tools/experiments/experiment.h)
-list(TRANSFORM OWN_HEADERS PREPEND ${PROJECT_SOURCE_DIR}/)
 
 function(faultline_test_program target suite label)
   add_executable(${target} ${ARGN} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
@@ -94,7 +96,7 @@ function(faultline_test_program target suite label)
     $<$<CXX_COMPILER_ID:GNU>:-Wno-array-bounds;-Wno-stringop-overflow;-Wno-stringop-overread>)
   if(NOT FIRST_TEST)
     set(FIRST_TEST ${target} PARENT_SCOPE)
-    target_precompile_headers(${target} PRIVATE <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h> <algorithm>
+    faultline_precompile_headers(${target} <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h> <algorithm>
       <chrono> <map> <optional> <set> <string> <variant> <vector> <filesystem> <fstream> <span> <thread>
       <absl/container/btree_map.h> <absl/container/btree_set.h> <absl/container/inlined_vector.h>
       <absl/functional/function_ref.h> <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>

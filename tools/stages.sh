@@ -102,6 +102,16 @@ configure() {
   cmake "$@"
 }
 
+# In a developer's tree, the sources that differ from HEAD leave their unity groups (tools/cmake/unity.cmake).
+list_edited_sources() {
+  edited=
+  if [ -e "$root/build/developer" ]; then
+    edited=$(git -C "$root" diff --name-only --relative HEAD -- '*.cc' 2>/dev/null || :)
+  fi
+  mkdir -p "$folder"
+  [ "$(cat "$folder/edited_sources" 2>/dev/null)" = "$edited" ] || printf '%s\n' "$edited" >"$folder/edited_sources"
+}
+
 # If $first_build is set, it is printed as the expected processor minutes.
 #
 # build "[2/3] " PRESET TARGET…: configures once, and again when the presets, the tree's path or the environment change
@@ -111,6 +121,7 @@ build() {
   shift 2
   lock
   rm -f "$build_log"
+  list_edited_sources
   stamp="$folder/configured"
   if ! [ -f "$stamp" ] || [ "$(cat "$stamp")" != "$root$environment" ] ||
     [ -n "$(find "$root/CMakePresets.json" -newer "$stamp")" ]; then

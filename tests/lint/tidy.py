@@ -3,8 +3,14 @@
 Most of clang-tidy's time goes to shared headers, so the sources of a library are checked as one unit. They are
 concatenated and not included, because the static analyser and some checks see only the main file. A marker with a known
 finding follows each file, and the file counts as checked only if clang-tidy reports that marker.
+
+The output for a unit is cached, for all checkouts. Its key covers the unit's text, every file that it includes, the
+options, the configuration and the version of clang-tidy.
 """
 import argparse
+import functools
+import hashlib
+import json
 import os
 import re
 import subprocess
@@ -21,10 +27,13 @@ import new_code
 TIDY = "clang-tidy-22"  # earlier versions also examine system headers, which takes half as long again
 # The analyser's default of 225,000 steps for each function would take most of the time.
 FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=3000",
-         "-DFAULTLINE_EXACT_INCLUDES", '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"']
+         "-DFAULTLINE_EXACT_INCLUDES", '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"',
+         '-DSOURCE_PATH=""', '-DBUILD_PATH=""', '-DPROGRAM_PATH=""']
 # With its heap in huge pages, clang-tidy takes a tenth less time.
 ENVIRONMENT = {"GLIBC_TUNABLES": f"glibc.malloc.hugetlb=1:glibc.malloc.top_pad={64 << 20}", **os.environ}
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):\d+: (warning|error): (.*)$", re.MULTILINE)
+CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "faultline-tidy")
+UNIT = "unit.cc"
 MARKER = 0  # stands for a line number
 
 Finding = tuple[str, int, str]  # path, line, message
@@ -62,26 +71,61 @@ def concatenate(paths: list[str]) -> tuple[str, list[tuple[str, int]]]:
     return "\n".join(text), origins
 
 
+@functools.cache
+def hash_of_file(path: str) -> str:
+    return hashlib.sha256(Path(path).read_bytes()).hexdigest()
+
+
+@functools.cache
+def version_of_tidy() -> str:
+    return subprocess.run([TIDY, "--version"], capture_output=True, text=True, check=True).stdout
+
+
+def key_of(unit: Path, options: list[str]) -> str | None:
+    """Returns None if the preprocessor fails."""
+    listed = subprocess.run(["clang++", "-M", *options, str(unit)], capture_output=True, text=True)
+    if listed.returncode != 0:
+        return None
+    names = [name.replace("\\ ", " ") for name in re.findall(r"(?:\\ |[^\s\\])+", listed.stdout)[2:]]
+    hashes = [(name, hash_of_file(name)) for name in [".clang-tidy", *names]]
+    return hashlib.sha256(json.dumps([version_of_tidy(), options, unit.read_text(), hashes]).encode()).hexdigest()
+
+
+def output_of_tidy(text: str, options: list[str]) -> tuple[int, str, str]:
+    """Returns the exit status and both outputs, with paths from the root of the tree."""
+    with tempfile.TemporaryDirectory() as work:
+        unit = Path(work, UNIT)
+        unit.write_text(text)
+        key = key_of(unit, options)
+        if key and (CACHE / key).is_file():
+            status, out, errors = json.loads((CACHE / key).read_text())
+            return status, out, errors
+        tidy = subprocess.run([TIDY, "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", str(unit),
+                               "--", *options], capture_output=True, text=True, errors="replace", env=ENVIRONMENT)
+    output = tidy.returncode, tidy.stdout.replace(str(unit), UNIT).replace(f"{Path.cwd()}/", ""), tidy.stderr
+    if key and tidy.returncode >= 0:  # a signal says nothing about the unit
+        CACHE.mkdir(parents=True, exist_ok=True)
+        with tempfile.NamedTemporaryFile("w", dir=CACHE, delete=False) as file:
+            json.dump(output, file)
+        os.replace(file.name, CACHE / key)
+    return output
+
+
 def run_tidy(paths: list[str], build: str) -> Result:
     text, origins = concatenate(paths)
-    folders = sorted({f"-iquote{Path(path).resolve().parent}" for path in paths})
-    with tempfile.TemporaryDirectory() as work:
-        unit = Path(work, "unit.cc")
-        unit.write_text(text)
-        tidy = subprocess.run([TIDY, "--quiet", "--config-file=.clang-tidy", "--header-filter=.*", str(unit),
-                               "--", *FLAGS, f"-I{Path.cwd()}", f"-isystem{build}", *folders],
-                              capture_output=True, text=True, errors="replace", env=ENVIRONMENT)
+    folders = sorted({f"-iquote{Path(path).parent}" for path in paths})
+    status, out, errors = output_of_tidy(text, [*FLAGS, "-I.", f"-isystem{build}", *folders])
     result = Result()
-    for name, number, severity, message in DIAGNOSTIC.findall(tidy.stdout):
-        path, line = origins[int(number) - 1] if name == str(unit) else (os.path.relpath(name), int(number))
+    for name, number, severity, message in DIAGNOSTIC.findall(out):
+        path, line = origins[int(number) - 1] if name == UNIT else (os.path.relpath(name), int(number))
         if severity == "error":
             result.errors.add((path, line, message))
         elif line == MARKER:
             result.checked.add(path)
         else:
             result.findings.add((path, line, message))
-    if tidy.returncode != 0:
-        return Result(errors=result.errors or {(paths[0], 1, f"clang-tidy failed: {tidy.stderr[-500:]}")})
+    if status != 0:
+        return Result(errors=result.errors or {(paths[0], 1, f"clang-tidy failed: {errors[-500:]}")})
     return result
 
 

@@ -16,14 +16,12 @@ target_link_libraries(faultline_hunter PUBLIC faultline_harness faultline_fuzz_p
 set(ENGINE_SOURCES "/protocols/(core/|collector/traffic\\.h|tracing/span\\.h)")
 set(engine_headers invariants/invariant.h sim/run.h tests/mutants/hunter.h tools/binding/bound.h tools/binding/catalog.h
   tools/histories/history_recorder.h tools/binding/parameters.h tools/tallies/span_tally.h)
-list(TRANSFORM engine_headers PREPEND ${CMAKE_SOURCE_DIR}/)
 file(CONFIGURE OUTPUT empty.cc CONTENT "")
 foreach(level Og O1)
   add_library(mutant_headers_${level} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
   target_link_libraries(mutant_headers_${level} PRIVATE faultline_hunter)
   target_compile_options(mutant_headers_${level} PRIVATE -w $<$<CONFIG:Release>:-${level}>)
-  target_precompile_headers(mutant_headers_${level} PRIVATE ${engine_headers})
-  faultline_cache_by_sources(mutant_headers_${level})
+  faultline_precompile_headers(mutant_headers_${level} ${engine_headers})
 endforeach()
 # These do not use the engine.
 set_source_files_properties(${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc

@@ -33,7 +33,8 @@ function(faultline_sanitized_tests name folder)
   list(FILTER sources EXCLUDE REGEX "/power_cuts_test")  # its thousands of trials take minutes here
   add_executable(${name} ${sources})
   faultline_group_tests(${name} ${sources})
-  target_link_libraries(${name} PRIVATE ${ARGN} GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
+  target_link_libraries(${name} PRIVATE ${ARGN} faultline_test_paths GTest::gmock GTest::gtest_main rapidcheck
+    rapidcheck_gtest)
   faultline_discover_tests(${name} ${name})
 endfunction()
 faultline_sanitized_tests(runtime_test runtime faultline_runtime)
@@ -61,8 +62,8 @@ if(FAULTLINE_TRACES)
 endif()
 target_sources(readers_test PRIVATE ${READERS})
 faultline_group_tests(readers_test ${READERS})
-target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools GTest::gmock GTest::gtest_main rapidcheck
-  rapidcheck_gtest)
+target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools faultline_test_paths GTest::gmock
+  GTest::gtest_main rapidcheck rapidcheck_gtest)
 faultline_reads_zstd(readers_test)
 faultline_discover_tests(readers_test readers_test)
 
@@ -73,7 +74,6 @@ if(FAULTLINE_TRACES)
 endif()
 
 # The fuzzers steer by the coverage of the readers. Counting it in other code adds a third to the compile time.
-# All tools count it, because they share a precompiled header with their readers.
 foreach(target readers_test programs_test runtime_test raft_binding faultline_invariants faultline_sim faultline_kernel
     faultline_tracer)
   if(TARGET ${target})
@@ -82,8 +82,6 @@ foreach(target readers_test programs_test runtime_test raft_binding faultline_in
 endforeach()
 set_property(SOURCE ${PROJECT_SOURCE_DIR}/protocols/collector/tiers/node.cc TARGET_DIRECTORY faultline_protocols
   APPEND PROPERTY COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
-target_precompile_headers(readers_test PRIVATE <gmock/gmock.h> <rapidcheck/gtest.h> <filesystem> <fstream>
-  ${PROJECT_SOURCE_DIR}/scenarios/format/seed_file.h)
 
 add_executable(planted_bugs planted_bugs.cc)
 target_link_libraries(planted_bugs PRIVATE faultline_core)

@@ -18,9 +18,9 @@ namespace {
 
 using Parts = std::initializer_list<const char*>;
 
-constexpr const char* kManifests = FAULTLINE_SOURCE_DIR "/tests/testdata/import/manifests.yaml";
-constexpr const char* kAgent = FAULTLINE_SOURCE_DIR "/docs/examples/collector/agent.yaml";
-constexpr const char* kGateway = FAULTLINE_SOURCE_DIR "/docs/examples/collector/gateway.yaml";
+const char* const kManifests = FAULTLINE_SOURCE_DIR "/tests/testdata/import/manifests.yaml";
+const char* const kAgent = FAULTLINE_SOURCE_DIR "/docs/examples/collector/agent.yaml";
+const char* const kGateway = FAULTLINE_SOURCE_DIR "/docs/examples/collector/gateway.yaml";
 
 void Has(const std::string& text, Parts parts, Parts absent = {}) {
   for (const char* part : parts) EXPECT_THAT(text, testing::HasSubstr(part));

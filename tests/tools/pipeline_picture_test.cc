@@ -21,7 +21,7 @@ using Fate = PipelinePicture::Fate;
 using facts::DiscardReason;
 using testing::ElementsAre;
 
-constexpr const char* kOutage = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/outage_and_kill.txtpb";
+const char* const kOutage = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/outage_and_kill.txtpb";
 constexpr PipelinePicture::Ending kKilled{0, 1, Fate::kLost, DiscardReason::kCrash};
 constexpr PipelinePicture::Ending kOverflowed{0, 2, Fate::kLost, DiscardReason::kQueueFull};
 

@@ -13,9 +13,9 @@ namespace {
 using testing::HasSubstr;
 using testing::Not;
 
-constexpr const char* kHandOver = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/hand_over.txtpb";
-constexpr const char* kRolling = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/hand_over.txtpb:rolling";
-constexpr const char* kLostRegion = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/lost_region.txtpb";
+const char* const kHandOver = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/hand_over.txtpb";
+const char* const kRolling = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/hand_over.txtpb:rolling";
+const char* const kLostRegion = FAULTLINE_SOURCE_DIR "/tests/testdata/tiers/lost_region.txtpb";
 
 // Returns the report.
 std::string ExpectHolds(const std::string& scenario, std::initializer_list<const char*> sets = {}) {

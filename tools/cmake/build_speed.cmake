@@ -40,13 +40,15 @@ set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE
 set_source_files_properties(${BACKEND_BINDINGS} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>
   SKIP_PRECOMPILE_HEADERS ON)
 
-# For a target that precompiles the project's headers. After a change of only comments or spaces, ccache would return
-# the old result, in which `#pragma once` does not recognise the changed file.
-function(faultline_cache_by_sources target)
-  if(CMAKE_CXX_COMPILER_LAUNCHER)
-    set_property(TARGET ${target} PROPERTY CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_DEPEND=true
-      ${CMAKE_CXX_COMPILER_LAUNCHER})
+# Precompiles these headers for a target. Those of the project are given by their paths from the root of the tree. GCC's
+# result then suits every checkout. clang's has absolute paths anyway, so ccache must not share it.
+function(faultline_precompile_headers target)
+  if(CMAKE_CXX_COMPILER_ID STREQUAL GNU)
+    list(TRANSFORM ARGN REPLACE "^[^<].*" "<\\0>")
+  else()
+    list(TRANSFORM ARGN REPLACE "^[^<].*" "${PROJECT_SOURCE_DIR}/\\0")
   endif()
+  target_precompile_headers(${target} PRIVATE ${ARGN})
 endfunction()
 
 # Precompiled headers save 7 % for each binding, and about 5 s for the tools in total. Each takes about 200 MB, so it
@@ -60,8 +62,7 @@ function(faultline_precompile name)
     get_target_property(value faultline_${first} ${property})
     set_property(TARGET faultline_${name} PROPERTY ${property} "${value}")
   endforeach()
-  target_precompile_headers(faultline_${name} PRIVATE ${arg_HEADERS})
-  faultline_cache_by_sources(faultline_${name})
+  faultline_precompile_headers(faultline_${name} ${arg_HEADERS})
   foreach(part ${arg_FOR})
     target_precompile_headers(faultline_${part} REUSE_FROM faultline_${name})
   endforeach()
@@ -72,10 +73,9 @@ if(FAULTLINE_UNITY)
   foreach(part core protocols sim consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
-  faultline_precompile(bind_header FOR bindings HEADERS ${PROJECT_SOURCE_DIR}/tools/bind.h)
-  faultline_precompile(tools_header FOR tools main HEADERS ${PROJECT_SOURCE_DIR}/tools/experiments/experiment.h
-    ${PROJECT_SOURCE_DIR}/scenarios/format/seed_file.h ${PROJECT_SOURCE_DIR}/invariants/invariant.h
-    ${PROJECT_SOURCE_DIR}/sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
+  faultline_precompile(bind_header FOR bindings HEADERS tools/bind.h)
+  faultline_precompile(tools_header FOR tools main HEADERS tools/experiments/experiment.h scenarios/format/seed_file.h
+    invariants/invariant.h sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
     <condition_variable> <filesystem> <fstream> <mutex> <thread>)
   # Mutants of tiers, and of the coordination service, replace one of these objects.
   set_source_files_properties(protocols/collector/tiers/node.cc protocols/coordination/service.cc PROPERTIES
@@ -115,7 +115,7 @@ if(FAULTLINE_UNITY)
     UNITY_GROUP base)
   # These execute once per command. The option goes to a group's file, since a source with options leaves its group.
   foreach(group commands parsing views import sizing)
-    set_source_files_properties(${PROJECT_BINARY_DIR}/CMakeFiles/faultline_tools.dir/Unity/unity_${group}_cxx.cxx
+    set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()
 endif()
