@@ -1,5 +1,5 @@
 // A stream of HTTP gives the same messages whether it arrives at once or byte by byte. Each is then read as OTLP.
-#include "tools/programs/collectors/http.h"
+#include "tools/programs/wire/http.h"
 
 #include <cstddef>
 #include <cstdint>
@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace {
 

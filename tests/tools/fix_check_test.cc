@@ -6,8 +6,8 @@
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/workspace.h"
 #include "tests/tools/found.h"
-#include "tools/experiments/program_changes.h"
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/program_changes.h"
+#include "tools/findings/recurrence.h"
 
 namespace tools::fix_check_test {
 namespace {

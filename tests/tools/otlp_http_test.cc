@@ -1,5 +1,5 @@
 // HTTP/1.1, OTLP over it, and the recognition of processed spans.
-#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/wire/otlp_http.h"
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>

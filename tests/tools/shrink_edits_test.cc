@@ -5,10 +5,10 @@
 
 #include "gtest/gtest.h"
 #include "tests/scenarios/big_storm.h"
+#include "tools/findings/signature.h"
 #include "tools/shrinking/protocols/edits.h"
 #include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/reduce_tiers.h"
-#include "tools/shrinking/signature.h"
 
 namespace scenarios::shrink_edits_test {
 namespace {

@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "protocols/tracing/span_builder.h"
-#include "tools/programs/collectors/otlp_grpc.h"
-#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/wire/connection_reader.h"
+#include "tools/programs/wire/otlp_grpc.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace wire_test {
 namespace {

@@ -18,7 +18,7 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/text.h"
 #include "scenarios/roots/pack.h"
-#include "tools/fuzzing/symptom.h"
+#include "tools/findings/symptom.h"
 
 namespace tools {
 namespace {

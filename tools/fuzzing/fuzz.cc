@@ -13,7 +13,7 @@
 #include "sim/node_crash.h"
 #include "tools/experiments/in_order.h"
 #include "tools/experiments/repeat.h"
-#include "tools/fuzzing/symptom.h"
+#include "tools/findings/symptom.h"
 #include "tools/shrinking/finding.h"
 #include "tools/support/interrupt.h"
 #include "tools/views/explain_text.h"

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/recurrence.h"
 #include "tools/shrinking/protocols/trials.h"
 
 namespace tools {

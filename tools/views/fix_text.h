@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "tools/experiments/fix_check.h"
+#include "tools/findings/fix_check.h"
 
 namespace tools {
 

@@ -1,12 +1,12 @@
 // The lines of a test runner name the failed, skipped and unfinished tests.
-#include "tools/programs/clients/runner_output.h"
+#include "tools/programs/runners/runner_output.h"
 
 #include <string>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
-#include "tools/programs/clients/awaited_tests.h"
+#include "tools/programs/runners/awaited_tests.h"
 
 namespace runner_output_test {
 namespace {

@@ -6,10 +6,10 @@
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
 #include "tools/experiments/casting.h"
+#include "tools/findings/symptom.h"
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_results.h"
 #include "tools/fuzzing/repeat_rates.h"
-#include "tools/fuzzing/symptom.h"
 
 namespace search_test {
 namespace {

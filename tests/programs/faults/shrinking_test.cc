@@ -2,11 +2,11 @@
 #include <atomic>
 
 #include "tests/programs/faults/register_store.h"
-#include "tools/fuzzing/stored_signature.h"
+#include "tools/findings/signature.h"
+#include "tools/findings/stored_signature.h"
 #include "tools/shrinking/programs/program_trials.h"
 #include "tools/shrinking/programs/script_guesses.h"
 #include "tools/shrinking/shrinker.h"
-#include "tools/shrinking/signature.h"
 #include "tools/views/explain_text.h"
 
 namespace shrinking_test {

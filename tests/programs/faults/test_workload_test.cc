@@ -2,8 +2,8 @@
 #include "absl/strings/str_cat.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/programs/clients/failed_tests.h"
 #include "tools/programs/console.h"
+#include "tools/programs/runners/failed_tests.h"
 
 namespace test_workload_test {
 namespace {

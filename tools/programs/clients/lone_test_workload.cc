@@ -8,9 +8,9 @@
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
 #include "sim/pattern.h"
-#include "tools/programs/clients/runner_output.h"
 #include "tools/programs/console.h"
 #include "tools/programs/program.h"
+#include "tools/programs/runners/runner_output.h"
 #include "tools/programs/sanitizer_reports.h"
 #include "tools/programs/workload.h"
 

@@ -12,9 +12,9 @@
 
 #include "protocols/core/text.h"
 #include "sim/fault.h"
-#include "tools/programs/clients/failed_tests.h"
 #include "tools/programs/demands.h"
 #include "tools/programs/program.h"
+#include "tools/programs/runners/failed_tests.h"
 #include "tools/programs/workload.h"
 
 namespace tools::programs {

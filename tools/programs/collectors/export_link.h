@@ -10,7 +10,7 @@
 #include <string>
 
 #include "sim/programs/endpoint.h"
-#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace tools::programs {
 

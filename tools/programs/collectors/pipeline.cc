@@ -10,11 +10,11 @@
 #include "sim/model/physics.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/collectors/connections.h"
-#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/demands.h"
 #include "tools/programs/program.h"
 #include "tools/programs/services/sampling.h"
 #include "tools/programs/services/span_audit.h"
+#include "tools/programs/wire/otlp_http.h"
 #include "tools/programs/workload.h"
 
 namespace tools::programs {

@@ -5,8 +5,8 @@
 #include <utility>
 
 #include "protocols/collector/application.h"
-#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/collectors/pipeline.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace tools::programs {
 namespace {

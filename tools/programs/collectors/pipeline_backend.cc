@@ -5,10 +5,10 @@
 #include <chrono>
 #include <variant>
 
-#include "tools/programs/collectors/otlp_grpc.h"
-#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/collectors/pipeline.h"
 #include "tools/programs/collectors/pipeline_roll_call.h"
+#include "tools/programs/wire/otlp_grpc.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace tools::programs {
 namespace {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "tools/programs/collectors/otlp_grpc.h"
+#include "tools/programs/wire/otlp_grpc.h"
 
 namespace tools::programs {
 

@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/collectors/pipeline.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace tools::programs {
 

@@ -4,7 +4,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace tools::programs::wire {
 

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "tools/programs/collectors/http.h"
+#include "tools/programs/wire/http.h"
 
 namespace tools::programs::wire {
 

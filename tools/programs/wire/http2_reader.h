@@ -10,8 +10,8 @@
 #include <string>
 #include <string_view>
 
-#include "tools/programs/collectors/http2.h"
 #include "tools/programs/wire/exchange.h"
+#include "tools/programs/wire/http2.h"
 
 namespace tools::programs::wire {
 

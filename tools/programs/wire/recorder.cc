@@ -9,9 +9,9 @@
 #include "protocols/core/check.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/trace_context.h"
-#include "tools/programs/collectors/otlp_grpc.h"
-#include "tools/programs/collectors/otlp_http.h"
 #include "tools/programs/console.h"
+#include "tools/programs/wire/otlp_grpc.h"
+#include "tools/programs/wire/otlp_http.h"
 
 namespace tools::programs::wire {
 namespace {

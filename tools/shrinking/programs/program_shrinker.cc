@@ -8,7 +8,8 @@
 #include <vector>
 
 #include "sim/programs/plan.h"
-#include "tools/experiments/nearby_seeds.h"
+#include "tools/findings/nearby_seeds.h"
+#include "tools/findings/signature.h"
 #include "tools/shrinking/driver.h"
 #include "tools/shrinking/programs/likely_scripts.h"
 #include "tools/shrinking/programs/program_trials.h"
@@ -16,7 +17,6 @@
 #include "tools/shrinking/programs/script_edits.h"
 #include "tools/shrinking/programs/script_guesses.h"
 #include "tools/shrinking/programs/stall_search.h"
-#include "tools/shrinking/signature.h"
 
 namespace tools {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/recurrence.h"
 #include "tools/histories/history_recorder.h"
 
 namespace tools {

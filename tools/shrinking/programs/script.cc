@@ -12,8 +12,8 @@
 #include "sim/pattern.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
+#include "tools/findings/signature.h"
 #include "tools/shrinking/calls.h"
-#include "tools/shrinking/signature.h"
 
 namespace tools::scripts {
 namespace {

@@ -7,8 +7,8 @@
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
 #include "tools/experiments/verdict.h"
+#include "tools/findings/signature.h"
 #include "tools/shrinking/reduce_tiers.h"
-#include "tools/shrinking/signature.h"
 
 namespace tools::trials {
 namespace {

@@ -6,10 +6,10 @@
 #include <optional>
 #include <utility>
 
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/recurrence.h"
+#include "tools/findings/signature.h"
 #include "tools/shrinking/driver.h"
 #include "tools/shrinking/shrinker.h"
-#include "tools/shrinking/signature.h"
 
 namespace tools::trials {
 

@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/programs/clients/failed_tests.h"
-#include "tools/programs/clients/test_roll.h"
+#include "tools/programs/runners/failed_tests.h"
+#include "tools/programs/runners/test_roll.h"
 
 namespace tools::programs {
 

@@ -1,7 +1,7 @@
-#include "tools/experiments/nearby_seeds.h"
+#include "tools/findings/nearby_seeds.h"
 
-#include "tools/experiments/recurrence.h"
 #include "tools/experiments/verdict.h"
+#include "tools/findings/recurrence.h"
 
 namespace tools {
 

@@ -1,4 +1,4 @@
-#include "tools/shrinking/signature.h"
+#include "tools/findings/signature.h"
 
 #include <chrono>
 #include <vector>

@@ -1,4 +1,4 @@
-#include "tools/experiments/program_changes.h"
+#include "tools/findings/program_changes.h"
 
 #include <algorithm>
 #include <array>
@@ -8,7 +8,7 @@
 #include "absl/strings/match.h"
 #include "scenarios/roots/pack.h"
 #include "sim/programs/machine.h"
-#include "tools/experiments/input_changes.h"
+#include "tools/findings/input_changes.h"
 
 namespace tools {
 namespace program_changes {

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "tools/programs/collectors/http.h"
+#include "tools/programs/wire/http.h"
 
 namespace tools::programs::http2 {
 

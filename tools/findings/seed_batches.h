@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/recurrence.h"
 #include "tools/support/workers.h"
 
 namespace tools {

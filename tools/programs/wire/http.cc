@@ -1,4 +1,4 @@
-#include "tools/programs/collectors/http.h"
+#include "tools/programs/wire/http.h"
 
 #include <algorithm>
 #include <charconv>

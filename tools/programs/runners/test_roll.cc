@@ -1,4 +1,4 @@
-#include "tools/programs/clients/test_roll.h"
+#include "tools/programs/runners/test_roll.h"
 
 #include <algorithm>
 #include <initializer_list>
@@ -9,7 +9,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "sim/pattern.h"
-#include "tools/programs/clients/failed_tests.h"
+#include "tools/programs/runners/failed_tests.h"
 
 namespace tools::programs {
 namespace test_roll {

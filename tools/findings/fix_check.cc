@@ -1,4 +1,4 @@
-#include "tools/experiments/fix_check.h"
+#include "tools/findings/fix_check.h"
 
 #include <algorithm>
 #include <array>
@@ -12,10 +12,10 @@
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
-#include "tools/experiments/nearby_seeds.h"
-#include "tools/experiments/seed_batches.h"
 #include "tools/experiments/verdict.h"
-#include "tools/programs/clients/awaited_tests.h"
+#include "tools/findings/nearby_seeds.h"
+#include "tools/findings/seed_batches.h"
+#include "tools/programs/runners/awaited_tests.h"
 
 namespace tools {
 namespace fix_check {

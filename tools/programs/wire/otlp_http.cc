@@ -1,4 +1,4 @@
-#include "tools/programs/collectors/otlp_http.h"
+#include "tools/programs/wire/otlp_http.h"
 
 #include <algorithm>
 #include <array>
@@ -12,7 +12,7 @@
 #include "protocols/tracing/json.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/otlp_http.h"
-#include "tools/programs/collectors/otlp_grpc.h"
+#include "tools/programs/wire/otlp_grpc.h"
 
 namespace tools::programs::otlp {
 namespace {

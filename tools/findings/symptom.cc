@@ -1,12 +1,12 @@
-#include "tools/fuzzing/symptom.h"
+#include "tools/findings/symptom.h"
 
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/programs.h"
 #include "sim/fault.h"
-#include "tools/fuzzing/stored_signature.h"
-#include "tools/shrinking/signature.h"
+#include "tools/findings/signature.h"
+#include "tools/findings/stored_signature.h"
 
 namespace tools {
 namespace {

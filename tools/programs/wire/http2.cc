@@ -1,4 +1,4 @@
-#include "tools/programs/collectors/http2.h"
+#include "tools/programs/wire/http2.h"
 
 #include <algorithm>
 #include <array>

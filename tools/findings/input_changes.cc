@@ -1,4 +1,4 @@
-#include "tools/experiments/input_changes.h"
+#include "tools/findings/input_changes.h"
 
 #include <algorithm>
 

@@ -1,4 +1,4 @@
-#include "tools/programs/collectors/otlp_grpc.h"
+#include "tools/programs/wire/otlp_grpc.h"
 
 #include <algorithm>
 #include <chrono>

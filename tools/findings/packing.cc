@@ -1,4 +1,4 @@
-#include "tools/experiments/packing.h"
+#include "tools/findings/packing.h"
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/platform.h"

@@ -1,4 +1,4 @@
-#include "tools/fuzzing/stored_signature.h"
+#include "tools/findings/stored_signature.h"
 
 #include <vector>
 

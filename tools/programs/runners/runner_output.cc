@@ -1,4 +1,4 @@
-#include "tools/programs/clients/runner_output.h"
+#include "tools/programs/runners/runner_output.h"
 
 #include <algorithm>
 #include <utility>

@@ -11,7 +11,7 @@
 
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
-#include "tools/programs/collectors/http2.h"
+#include "tools/programs/wire/http2.h"
 
 namespace tools::programs::otlp {
 

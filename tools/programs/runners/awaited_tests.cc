@@ -1,4 +1,4 @@
-#include "tools/programs/clients/awaited_tests.h"
+#include "tools/programs/runners/awaited_tests.h"
 
 #include <algorithm>
 #include <iterator>
@@ -6,7 +6,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "tools/programs/clients/failed_tests.h"
+#include "tools/programs/runners/failed_tests.h"
 
 namespace tools::programs {
 namespace awaited_tests {

@@ -1,4 +1,4 @@
-#include "tools/programs/clients/failed_tests.h"
+#include "tools/programs/runners/failed_tests.h"
 
 #include <algorithm>
 #include <array>

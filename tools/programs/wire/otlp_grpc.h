@@ -11,7 +11,7 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/core/types.h"
-#include "tools/programs/collectors/http2.h"
+#include "tools/programs/wire/http2.h"
 
 namespace tools::programs::grpc {
 

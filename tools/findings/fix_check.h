@@ -11,7 +11,7 @@
 #include <optional>
 #include <string>
 
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/recurrence.h"
 
 namespace tools {
 

@@ -1,4 +1,4 @@
-#include "tools/experiments/recurrence.h"
+#include "tools/findings/recurrence.h"
 
 #include <algorithm>
 #include <system_error>
@@ -7,7 +7,7 @@
 #include "protocols/core/check.h"
 #include "sim/node_crash.h"
 #include "sim/programs/report.h"
-#include "tools/experiments/seed_batches.h"
+#include "tools/findings/seed_batches.h"
 
 namespace tools {
 namespace {
