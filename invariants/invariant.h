@@ -88,6 +88,7 @@ class [[nodiscard]] Ruling {
   [[gnu::cold]] Ruling With(core::Details details) && {
     if (why_ == nullptr) return std::move(*this);
     if (details.nodes.empty()) details.nodes = std::move(why_->details.nodes);
+    if (details.work == core::Details::Work::kNone) details.work = why_->details.work;
     why_->details = std::move(details);
     return std::move(*this);
   }
@@ -221,6 +222,7 @@ class Monitor {
   std::string excuse;       // why a failed check proves nothing in this run and leaves it undecided; empty: it counts
   std::uint32_t kind = 0;   // of the violation; see ViolationKind
   core::Details details{};  // of the violation, or else of `undecided`
+  core::Details::Work work{};  // of all rulings together: kShrinking if that of any ruling is
 
   // Records the ruling. Returns true if it is the first violation.
   bool Count(const Ruling& ruling) {
@@ -242,6 +244,7 @@ class Monitor {
     const bool broken = result == Ruling::Result::kBroken && excuse.empty();
     const bool first = broken && violation.empty();
     if (violation.empty() && (broken || undecided.empty())) details = why.details;
+    if (why.details.work > work) work = why.details.work;
     if (first) {
       violation = why.text;
       kind = why.kind.value;

@@ -245,12 +245,15 @@ facts::Vitals Engine::VitalsWith(std::size_t pending) const {
   vitals.most_pending = MostPending();
   const LoadSoFar load{requests().sent, callers_.liveness.spans()};
   vitals.patience = LongestStall(*plan_, load);
-  if (settle_.given > plan_->settle) vitals.patience = std::max(vitals.patience, settle_.needed);
+  if (settle_.given > plan_->settle) vitals.patience = std::max(vitals.patience, settle_.needed) + watched_for_;
   const bool is_watched = physics_.network.endpoints() <= kMostEndpoints || windows_.empty();
   if (is_watched) vitals.serve_within = ServeWithin(*plan_, load);
   if (!physics_.HasSoundQuorum()) return vitals;  // progress is not required
   vitals.owed = callers_.liveness.owed();
-  vitals.stalled = callers_.liveness.StalledFor(physics_.now);
+  // On lossy links, a stall after the storm counts only once it has outlasted a phase without loss.
+  const bool is_at_end_of_lossless = phase_.is_lossless && now() >= plan_->storm + phase_.ends;
+  if (!settle_.follows_progress || !IsAnyLinkLossy() || is_at_end_of_lossless)
+    vitals.stalled = callers_.liveness.StalledFor(physics_.now);
   vitals.unserved = callers_.service.OwedBy(physics_.now);
   return vitals;
 }
@@ -648,6 +651,9 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
     const core::Duration aftermath = std::max(aftermath_until_, physics_.now) - physics_.now;
     settle_ = SettleAfter(*plan_, {requests().sent, callers_.liveness.spans()}, aftermath);
     if (MaySettleLonger()) settle_.needed += DetourAround(physics_.members - core_.size(), *plan_);
+    settle_.follows_progress =
+        plan_->settles_until_done && plan_->follows_progress && settle_.needed != core::Duration{};
+    phase_ = {.ends = settle_.given, .is_lossless = !IsAnyLinkLossy()};
     control.Tell(facts::kNobody, settle_);
   }
   for (const std::uint32_t node : core_) control.Tell(core::NodeId{node}, facts::InCore{});
@@ -658,12 +664,26 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   return true;
 }
 
-bool Engine::MaySettleLonger() const { return plan_->settles_until_done && LongerSettle(settle_) != core::Duration{}; }
+bool Engine::IsAnyLinkLossy() const {
+  return IsLossy(plan_->peer) || IsLossy(clients_.size() > 0 ? plan_->client : plan_->exporter);
+}
+
+bool Engine::MaySettleLonger() const {
+  return settle_.follows_progress || (plan_->settles_until_done && LongerSettle(settle_) != core::Duration{});
+}
+
+std::optional<SettlePhase> Engine::PhaseAfter(PendingWork pending) const { return NextPhase(phase_, settle_, pending); }
 
 // The new closing phase begins without an event: the queue has already passed that time if it is nearly empty.
-void Engine::LengthenSettle(NodeControl& control) {
-  settle_.given = LongerSettle(settle_);
-  end_ = (plan_->storm + settle_.given - settle_.given / 5).count();
+void Engine::LengthenSettle(const SettlePhase& next, NodeControl& control) {
+  if (next.is_lossless && !phase_.is_lossless) {
+    physics_.network.StopLosing();
+    control.Note([] { return std::string("pending work has stalled, so the links stop losing packets"); });
+  }
+  if (next.is_watched) watched_for_ += next.ends - settle_.given;
+  end_ = (plan_->storm + (next.is_watched ? settle_.given : next.ends - next.ends / 5)).count();
+  phase_ = next;
+  settle_.given = next.ends;
   control.Tell(facts::kNobody, settle_);
 }
 

@@ -29,6 +29,7 @@
 #include "sim/inbox.h"
 #include "sim/machine_node.h"
 #include "sim/model/physics.h"
+#include "sim/more_time.h"
 #include "sim/observers/callers.h"
 #include "sim/observers/causes.h"
 #include "sim/observers/entry.h"
@@ -181,8 +182,12 @@ class Engine {
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
   std::size_t waiting(std::uint32_t node) const { return inboxes_[node].size(); }
-  // The run has reached its end, and has not had the time to settle that its settings need.
+  // Whether the run may get more time at the end of this phase.
   [[nodiscard]] bool MaySettleLonger() const;
+  // At that end. None: the run gets no more time.
+  [[nodiscard]] std::optional<SettlePhase> PhaseAfter(PendingWork pending) const;
+  // The links lost packets until a stall made them stop.
+  [[nodiscard]] bool has_stopped_losing() const { return phase_.is_lossless && IsAnyLinkLossy(); }
   // Why a machine has ended the run; empty: none has.
   const std::string& cut_short() const { return cut_short_; }
   // Matches a program's action (programs/moment.h) against the triggers. True: a fault begins at this instant.
@@ -251,7 +256,7 @@ class Engine {
   // Without the parts that need the nodes or their packets (engine_health.cc).
   [[nodiscard]] facts::Health HealthOfMembers() const;
   // Moves the end of the run to the start of a new closing phase.
-  void LengthenSettle(NodeControl& control);
+  void LengthenSettle(const SettlePhase& next, NodeControl& control);
   // At that start: begins the closing phase and moves the end again. False: the run has reached its real end.
   bool CloseAgain(NodeControl& control);
   // Counts lost packets and crashes. Each of them may have lost a request or its answer.
@@ -389,6 +394,7 @@ class Engine {
   // Undoes the fault, and notes how long its effects may last.
   void EndWindow(ActiveFault& active);
   std::uint64_t MostPending() const;
+  [[nodiscard]] bool IsAnyLinkLossy() const;
   void CarryOutOrders(NodeControl& control);
 
   // engine_handovers.cc
@@ -453,6 +459,8 @@ class Engine {
   std::uint32_t first_server_ = 0;    // clients number the nodes that they ask from this one
   core::TrueTime changed_at_{};       // when a fault last began, acted or ended, or a node went down or came up
   facts::TimeToSettle settle_{};      // once a core has healed
+  SettlePhase phase_{};               // likewise
+  core::Duration watched_for_{};      // the length of the watched phases, including this one
 
  protected:
   std::string cut_short_;

@@ -312,7 +312,7 @@ struct Plan {
   std::uint32_t typed_faults = std::numeric_limits<std::uint32_t>::max();
   std::shared_ptr<const programs::ProgramsPlan> programs{};  // null: the nodes run a protocol
   ServiceRule owes_service{};
-  // While work is pending, `settle` doubles, up to the time that the settings need. See RunExtras::is_pending.
+  // While work is pending, the run gets more time than `settle`; see more_time.h.
   bool settles_until_done = false;
   std::optional<core::Duration> max_clock_skew{};  // how long before its parent a span may be stamped; unset: any time
   bool has_alarms = true;  // false: an invariant with an alarm (invariants/invariant.h) judges only at the end
@@ -330,6 +330,8 @@ struct Plan {
   std::uint32_t max_messages_per_operation = 0;
   std::optional<core::Duration> max_median_spread{}, max_spread{};
   std::vector<FarLink> far_links{};
+  // False for a seed file from before 0.4.0, whose run settles only for the time that its settings need.
+  bool follows_progress = true;
 };
 
 }  // namespace sim

@@ -45,6 +45,7 @@ struct MonitorReport {
   // It had something to check and could not finish, as when work is still pending. `explanation` says what is missing.
   bool undecided = false;
   core::Duration settle_needed{};  // for a decision; 0: unknown
+  core::Details::Work work{};      // kNone: more time would not change the outcome
 };
 
 // A way in which the run differs from its scenario.
@@ -261,6 +262,7 @@ struct Report {
   std::vector<std::string> node_names{};  // by number: "gateway/0"; empty, or an empty name: "n3" is the only name
   std::shared_ptr<const PromiseCounts> promises{};  // only if faults struck a built-in workload; see promise_counts.h
   std::shared_ptr<const Measures> measures{};       // only if requested; see measures.h
+  bool needed_lossless_phase = false;               // its work stalled on links that lose packets; see more_time.h
 };
 
 }  // namespace sim

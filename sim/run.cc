@@ -145,6 +145,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.sent = engine.SentRequests();
   report.notes = NotesOnFaults(plan, engine);
   report.behind = engine.behind();
+  report.needed_lossless_phase = engine.has_stopped_losing();
   if (!plan.independent_windows) report.awaited = ReportAwaited(engine);
 }
 
@@ -304,9 +305,16 @@ class RunLoop {
     ReportEngine(engine_, plan_, preview);
     watched_.PreviewEnd(plan_.nodes, preview);
     CompleteMonitors(watched_, plan_, preview);
-    if (!options_.extras.is_pending(std::move(preview))) return false;
-    watched_.SettleLonger();
-    return true;
+    PendingWork pending;
+    for (const MonitorReport& monitor : preview.monitors) {
+      const bool is_violated = monitor.outcome == Outcome::kViolated;
+      if (is_violated && monitor.work == core::Details::Work::kNone) return false;
+      pending = {std::max(pending.work, monitor.work), pending.is_overdue || is_violated};
+    }
+    if (!pending.is_overdue && !options_.extras.is_pending(std::move(preview))) return false;
+    const std::optional<SettlePhase> next = engine_.PhaseAfter(pending);
+    if (next) watched_.SettleLonger(*next);
+    return next.has_value();
   }
 
   void Observe() {

@@ -7,8 +7,8 @@
 // Later violations mean less, because one broken guarantee breaks those that depend on it. They still show which
 // invariants failed in that run. The reported violation is the first that is not a known gap, or else the first.
 //
-// With `Plan::settles_until_done`, a run that would end with work pending gets more time. Copies of the monitors show
-// whether it would, so a run that needs no more time is the same as with a fixed `settle`.
+// With `Plan::settles_until_done`, a run that would end with work pending gets more time (more_time.h). Copies of the
+// monitors show whether it would, so a run that needs no more time is the same as with a fixed `settle`.
 //
 // With `Plan::until`, the run continues until that monitor is violated. Other violations count only if it never is.
 #pragma once
@@ -162,7 +162,7 @@ class Watched {
   virtual void JudgeEnd() = 0;
   // Like JudgeEnd and ReportMonitors, but changes no monitor.
   virtual void PreviewEnd(std::uint32_t nodes, Report& report) = 0;
-  virtual void SettleLonger() = 0;
+  virtual void SettleLonger(const SettlePhase& next) = 0;
   virtual bool BeginsClosing() = 0;
 
   virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
@@ -236,7 +236,7 @@ class WatchedWorld final : public Watched {
           [&](const std::string& name, const auto& monitor) { AddMonitor(name, monitor, nodes, report); });
     }
   }
-  void SettleLonger() override { world_.SettleLonger(watcher_); }
+  void SettleLonger(const SettlePhase& next) override { world_.SettleLonger(next, watcher_); }
   bool BeginsClosing() override { return world_.BeginsClosing(watcher_); }
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
@@ -258,6 +258,10 @@ class WatchedWorld final : public Watched {
     if constexpr (kHasAlarms) settle = monitor.details.settle_needed;
     ReportMonitor(name, monitor.judged, monitor.violation, monitor.undecided, monitor.NoOccasion(nodes), settle,
                   report);
+    if constexpr (kHasAlarms) {
+      const bool is_final = !monitor.violation.empty() && monitor.details.work == core::Details::Work::kNone;
+      if (!is_final) report.monitors.back().work = monitor.work;
+    }
   }
   [[gnu::noinline]] void TellHealth() requires kHasAlarms { panel_.OnHealth(world_.Health()); }
 

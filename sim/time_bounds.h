@@ -45,7 +45,7 @@ core::Duration AftermathOf(const ActiveFault& active, const Plan& plan, const Ph
 
 // How much longer an exporter may need if this many members have halted, since it tries the members in turn.
 core::Duration DetourAround(std::uint64_t halted, const Plan& plan);
-// The next time to settle for a run that still has work pending; 0: the run has reached its bound.
+// The next time to settle for a run that still has work pending; 0: it has had the time that its settings need.
 core::Duration LongerSettle(const facts::TimeToSettle& settle);
 
 // The bound of trace-completeness: the time for an update to reach all healthy members. 0: there is none.

@@ -138,11 +138,11 @@ class World : public Engine {
     return false;
   }
 
-  // After the last step: gives the run more time to settle. Requires MaySettleLonger.
+  // After the last step: gives the run the phase that PhaseAfter returned.
   template <class Observer>
-  [[gnu::cold]] void SettleLonger(Observer& observer) {
+  [[gnu::cold]] void SettleLonger(const SettlePhase& next, Observer& observer) {
     Hands<Observer> hands(*this, observer);
-    LengthenSettle(hands);
+    LengthenSettle(next, hands);
   }
   // When Step finds no event: true if the run continues with another closing phase.
   template <class Observer>

@@ -31,6 +31,7 @@ struct Quiescence {
   core::TrueTime healed{};
   std::optional<core::TrueTime> closing;
   bool news{};                                    // the core has learnt an update in the closing phase
+  std::uint64_t learnt{};                         // of that news, the updates that a node did not know
   core::Map<Repetition, std::uint32_t> repeated;  // within the core, while it should be silent
   facts::TimeToSettle settle;
 
@@ -47,11 +48,14 @@ struct Quiescence {
   Ruling On(core::NodeId, const facts::Closing&, core::TrueTime now) {
     closing = now;
     news = false;
+    learnt = 0;
     repeated.clear();
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::UpdateKnown&) {
-    news |= closing && core.Contains(node);
+    if (!closing || !core.Contains(node)) return Ruling::Noted();
+    news = true;
+    ++learnt;
     return Ruling::Noted();
   }
   // This counts as news: after a client's retry, the replica needs its peers to confirm the update again.
@@ -65,8 +69,12 @@ struct Quiescence {
   }
   std::vector<Ruling> AtEnd() {
     std::vector<Ruling> rulings;
-    if (news && settle.given < settle.needed)
-      rulings.push_back(JudgeWaiting(settle, "nodes", "updates still spread in the closing phase"));
+    constexpr const char* kSpreading = "updates still spread in the closing phase";
+    if (news && settle.given < settle.needed) {
+      rulings.push_back(JudgeWaiting(settle, "nodes", kSpreading));
+    } else if (news && settle.follows_progress) {
+      rulings.push_back(learnt > 0 ? JudgeSlow(settle, kSpreading, 1, 1) : Stalled(Ruling::Undecided(kSpreading)));
+    }
     if (!closing || news) return rulings;
     for (const core::NodeId node : members) rulings.push_back(Judge(node));
     return rulings;

@@ -1,8 +1,8 @@
 // Updates spread: at the end, every node of the healed core knows every update that was acknowledged, or known in the
 // core, when the closing phase began.
 //
-// A node that would catch up in a second settle time is slow, not wrong, and the verdict is inconclusive. Its backlog
-// is larger than its configuration can transfer in time.
+// A node that still catches up is slow, not wrong. Its backlog is larger than its configuration can transfer in time.
+// With a fixed time to settle, that holds only for a node that would catch up within the same time again.
 #include <algorithm>
 
 #include "invariants/by_node.h"
@@ -67,7 +67,7 @@ struct UpdatesSpread {
     const std::uint64_t lacks = LackedBy(node), learnt = lacked[node] - std::min(lacked[node], lacks);
     if (lacks == 0) return Ruling::Fine();
     constexpr std::uint64_t kFifths = 5;  // the closing phase is the last fifth of the settle time
-    if (lacks < kFifths * learnt)
+    if (settle.follows_progress ? learnt > 0 : lacks < kFifths * learnt)
       return JudgeSlow(settle, core::Texts(node, " lacks ", lacks, " updates"), lacks, learnt);
     facts::UpdateName first;
     owed.ForEachNotIn(known[node], [&](const facts::UpdateName& name) {

@@ -13,6 +13,9 @@
 namespace core {
 
 struct Details {
+  // How the work that is pending at the end of a run has fared in the closing phase.
+  enum class Work : std::uint8_t { kNone, kStalled, kShrinking };
+
   std::vector<NodeId> nodes{};          // whose last facts are compared; empty: those that the sentence names
   std::optional<std::uint64_t> key{};   // that was read wrongly
   std::vector<std::uint64_t> values{};  // of the writes to that key that show it
@@ -28,6 +31,7 @@ struct Details {
   std::string unquoted{};  // the sentence without the lines that it quotes from a log; empty: it quotes none
 
   std::vector<RequestId> requests{};  // whose results prove a violation of a workload
+  Work work{};                        // kNone: more time would not change the ruling
 };
 
 }  // namespace core

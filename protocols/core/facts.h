@@ -135,6 +135,7 @@ struct TimeToSettle {
   core::Duration given{};
   core::Duration to_converge{};  // until the nodes of the core agree; at most `needed`
   std::uint32_t clients{};       // that the healed core must answer
+  bool follows_progress{};       // the run gets more time for as long as its pending work shrinks
 };
 // Applications export to tiers of collectors, not to the cluster. Announced once, at the start of the run.
 struct BehindTiers {};

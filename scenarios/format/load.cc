@@ -75,7 +75,7 @@ class Resolver : public FieldReader {
   void ReadParameters(const std::string& path, const List& from, std::vector<core::Parameter>& to);
   void ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to);
   void ReadQuiet(const faultline::scenarios::Quiet& from, sim::Plan& to);
-  void ReadSettle(const std::string& text, LoadedScenario& to);
+  void ReadSettle(const std::string& typed, LoadedScenario& to);
   void ReadSchedule(const faultline::scenarios::Run& from, sim::SchedulePlan& to);
   void ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& to);
 
@@ -429,11 +429,14 @@ void Resolver::ReadQuiet(const faultline::scenarios::Quiet& from, sim::Plan& to)
   CheckWindowCount("run.quiet.every", to.storm, to.quiet->every);
 }
 
-void Resolver::ReadSettle(const std::string& text, LoadedScenario& to) {
+void Resolver::ReadSettle(const std::string& typed, LoadedScenario& to) {
   constexpr std::string_view kUnit = " timeouts";
   constexpr std::uint64_t kMost = 10'000;
-  to.plan.settles_until_done = text.empty() || text == kSettleUntilDone;
-  if (to.plan.settles_until_done) return;
+  const bool is_default = typed.empty() || typed == kSettleUntilDone, is_least = typed.starts_with(kSettleAtLeast);
+  to.plan.settles_until_done = is_default || is_least;
+  if (is_default) return;
+  const std::string text = typed.substr(is_least ? kSettleAtLeast.size() : 0);
+  if (text.empty()) return Problem("run.settle", "want a time after \"at least\"");
   if (!text.ends_with(kUnit)) return Read("run.settle", text, core::ParseDuration, to.plan.settle);
   const absl::StatusOr<std::uint64_t> count = core::ParseCount(text.substr(0, text.size() - kUnit.size()));
   if (!count.ok() || *count < 1 || *count > kMost) {

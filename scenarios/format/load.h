@@ -90,6 +90,8 @@ struct Origin {
 
 // The default of run.settle.
 inline constexpr std::string_view kSettleUntilDone = "auto";
+// Before a time to settle: the run goes on from there, as it does by default.
+inline constexpr std::string_view kSettleAtLeast = "at least ";
 
 struct LoadedScenario {
   Scenario proto;  // as written, --set applied

@@ -374,6 +374,8 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   plan->has_test = scenario.workload().has_test();
   if (scenario.workload().has_client() || plan->has_test || !plan->maelstrom.empty() || has_services)
     plan->settles_until_served = std::exchange(to.plan.settles_until_done, false);
+  if (plan->settles_until_served && scenario.run().settle().starts_with(kSettleAtLeast))
+    reader.Problem("run.settle", "with this workload, want \"auto\" or a time without \"at least\"");
   ReadLoneTest(scenario, reader, to.plan, *plan);
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");

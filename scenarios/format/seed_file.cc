@@ -307,8 +307,9 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   file.set_name(scenario.plan.name);
   file.set_seed(std::to_string(report.seed));
   *file.mutable_scenario() = scenario.proto;
-  if (scenario.plan.settles_until_done)
+  if (scenario.plan.settles_until_done && !scenario.proto.run().settle().starts_with(kSettleAtLeast))
     file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
+  file.set_follows_progress(scenario.plan.follows_progress);
   if (!input.empty()) file.mutable_scenario()->mutable_traces()->set_source("input");
   auto awaited = report.awaited.begin();
   for (sim::FaultWindow window : report.windows) {
@@ -444,6 +445,7 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
   sim::Plan& plan = loaded.scenario.plan;
   // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
   if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
+  plan.follows_progress = proto.follows_progress();
   plan.workload.tests_promises = proto.tests_promises();
   Reader reader(loaded.scenario.where);
   if (proto.name().empty()) reader.Problem("name", "want the scenario's name");

@@ -436,6 +436,15 @@ Network::Damage& Network::DamageOf(std::uint32_t from, std::uint32_t to) {
   return damage_[LinkIndex(from, to)];
 }
 
+void Network::StopLosing() {
+  for (LinkPlan& plan : plans_) {
+    plan.loss = plan.corrupt = {};
+    plan.loss_burst = {};
+    plan.overflow = Overflow::kBackpressure;
+  }
+  for (PlainLink& link : plain_) link.loss = {};
+}
+
 void Network::Cut(std::uint32_t from, std::uint32_t to, std::uint32_t fault) {
   Damage& damage = DamageOf(from, to);
   ++damage.cuts;

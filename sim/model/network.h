@@ -228,6 +228,9 @@ class Network {
   static void FlipBits(std::uint32_t from, std::uint32_t to, const Fate& fate, std::uint32_t copy,
                        core::Chooser& chooser, std::string& bytes);
 
+  // From now on, the links' plans lose, corrupt and drop nothing. Cuts and faults are not affected.
+  void StopLosing();
+
   // Partitions may overlap: a link works again once every cut is mended.
   void Cut(std::uint32_t from, std::uint32_t to, std::uint32_t fault);
   void Mend(std::uint32_t from, std::uint32_t to);
