@@ -46,6 +46,11 @@ struct LastCopies {
     if (family == Family::kStores) on_disk[node].Add(store);
   }
 
+  // A node may restart and stop within one event. Its emptied store then says nothing about its disk.
+  void Crashed(core::NodeId node) {
+    core::EraseIf(recovered, [node](core::NodeId other) { return other == node; });
+  }
+
   // Call it between events, after a node has recovered or truncated its log.
   std::optional<std::uint32_t> FindLost(const SpanSet& acknowledged, const ByNode<SpanSet>& stores,
                                         const LogViews& logs);

@@ -139,6 +139,7 @@ struct TraceCompleteness {
     std::exchange(applications.held[node], {}).ForEach([&](std::uint32_t span, std::uint64_t count) {
       emitted.Set(span, emitted[span] - count);
     });
+    copies.Crashed(node);
     return logs.store_is_shared() ? Ruling::Noted() : On(node, facts::StoreEmptied{});
   }
   Ruling On(core::NodeId, const facts::Closing&) {
