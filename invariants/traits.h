@@ -37,6 +37,8 @@ inline constexpr Traits kOfAgreedDecisions = 1U << 10;
 inline constexpr Traits kOfLinearizableHistory = 1U << 11;
 inline constexpr Traits kOfSequentialHistory = 1U << 12;
 inline constexpr Traits kOfCompareAndSet = 1U << 13;  // the registers have that operation too
+// A correct tail sampler violates it after a crash or a late span, unless its policies read only the trace's id.
+inline constexpr Traits kOfLastingDecisions = 1U << 14;
 
 // Whether the catalogue has this invariant, with all of these traits.
 bool HasTraits(std::string_view name, Traits traits);

@@ -466,7 +466,9 @@ void Engine::ReadOwnStates(const NodeControl& control) {
 bool Engine::Begin(const Event& event, NodeControl& control) {
   ActiveFault& active = windows_[event.slot];
   ReadOwnStates(control);
+  const std::uint64_t effects = physics_.effects[active.kind];
   BeginFault(*plan_, active, physics_, chooser_);
+  fault_effects_.Began(active, effects, physics_.effects);
   clients_.NoteFaultChange();
   EndCalm(control);
   open_.push_back(event.slot);
@@ -557,6 +559,7 @@ void Engine::EndCalm(NodeControl& control) {
 
 void Engine::EndWindow(ActiveFault& active) {
   EndFault(active, physics_, chooser_);
+  fault_effects_.Ended(active, physics_.effects);
   clients_.NoteFaultChange();
   aftermath_until_ = std::max(aftermath_until_, physics_.now + AftermathOf(active, *plan_, physics_));
   callers_.service.Postpone(physics_.now, aftermath_until_);

@@ -25,6 +25,7 @@
 #include "sim/client_group.h"
 #include "sim/digest.h"
 #include "sim/fault.h"
+#include "sim/fault_effects.h"
 #include "sim/handovers.h"
 #include "sim/inbox.h"
 #include "sim/machine_node.h"
@@ -179,6 +180,7 @@ class Engine {
   const std::vector<ActiveFault>& windows() const { return windows_; }
   const RequestCounts& requests() const { return clients_.counts(); }
   ServiceReport service() const;
+  [[nodiscard]] std::vector<TypedFaultReport> typed_faults() const { return fault_effects_.Typed(physics_.effects); }
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
   std::size_t waiting(std::uint32_t node) const { return inboxes_[node].size(); }
@@ -458,9 +460,10 @@ class Engine {
   std::uint64_t put_in_line_ = 0;     // events that had to wait for a paused or slow node
   std::uint32_t first_server_ = 0;    // clients number the nodes that they ask from this one
   core::TrueTime changed_at_{};       // when a fault last began, acted or ended, or a node went down or came up
-  facts::TimeToSettle settle_{};      // once a core has healed
-  SettlePhase phase_{};               // likewise
-  core::Duration watched_for_{};      // the length of the watched phases, including this one
+  FaultEffects fault_effects_{*plan_};
+  facts::TimeToSettle settle_{};  // once a core has healed
+  SettlePhase phase_{};           // likewise
+  core::Duration watched_for_{};  // the length of the watched phases, including this one
 
  protected:
   std::string cut_short_;

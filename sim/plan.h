@@ -332,6 +332,10 @@ struct Plan {
   std::vector<FarLink> far_links{};
   // False for a seed file from before 0.4.0, whose run settles only for the time that its settings need.
   bool follows_progress = true;
+  // Some fault must have an effect. A protocol's seed file needs that only if its run was inconclusive for that reason.
+  bool needs_effect = true;
+  bool violates_in_some_run = false;   // a campaign must show `violates`, and a single run need not
+  std::vector<std::string> without{};  // invariants that are not judged
 };
 
 }  // namespace sim

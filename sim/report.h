@@ -18,6 +18,7 @@
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
 #include "sim/counts.h"
+#include "sim/demand.h"
 #include "sim/plan.h"
 
 namespace sim {
@@ -62,7 +63,7 @@ struct Shortfall {
   std::string text;
   bool unfinished = false;  // work or a check was left unfinished; false: there was nothing to check
   core::Duration settle_needed{};
-  bool untested = false;  // the faults tested no promise; a campaign counts such a run, and does not fail for it
+  bool untested = false;  // of Demand::Scope::kTestedRun
 };
 
 // The longest period in which a running node stayed behind the others; see lag.h.
@@ -78,6 +79,12 @@ struct FaultReport {
   std::uint64_t effects = 0;                       // packets cut, crashes made, clocks stepped …
   std::uint64_t spared = 0;                        // victims left alone to keep a quorum
   std::map<std::string, std::uint64_t> reasons{};  // effects by reason, if the kind distinguishes reasons
+};
+
+// One of the faults that the scenario itself states; see fault_effects.h.
+struct TypedFaultReport {
+  std::uint64_t windows = 0;
+  std::uint64_t effects = 0;
 };
 
 // The number of victims that a kind of fault hit in this role and phase.
@@ -263,6 +270,9 @@ struct Report {
   std::shared_ptr<const PromiseCounts> promises{};  // only if faults struck a built-in workload; see promise_counts.h
   std::shared_ptr<const Measures> measures{};       // only if requested; see measures.h
   bool needed_lossless_phase = false;               // its work stalled on links that lose packets; see more_time.h
+  bool exhausted_events = false;                    // Plan::max_events cut it short
+  std::vector<TypedFaultReport> typed_faults{};     // in the scenario's order; empty for a seed file
+  std::vector<Demand> demands{};                    // with what the run has shown of each
 };
 
 }  // namespace sim

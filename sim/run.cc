@@ -144,6 +144,8 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.ladder = engine.digest().Ladder(engine.events(), engine.now());
   report.sent = engine.SentRequests();
   report.notes = NotesOnFaults(plan, engine);
+  report.typed_faults = engine.typed_faults();
+  report.exhausted_events = engine.events() >= plan.max_events && engine.cut_short().empty();
   report.behind = engine.behind();
   report.needed_lossless_phase = engine.has_stopped_losing();
   if (!plan.independent_windows) report.awaited = ReportAwaited(engine);
@@ -225,6 +227,8 @@ std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& o
 void CompleteMonitors(const Watched& watched, const Plan& plan, Report& report) {
   for (MonitorReport& monitor : report.monitors) ReportCaveats(plan, monitor);
   ReportAbsent(plan, watched, report);
+  std::erase_if(report.monitors,
+                [&plan](const MonitorReport& monitor) { return std::ranges::count(plan.without, monitor.name) > 0; });
   SortMonitors(report);
 }
 

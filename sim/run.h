@@ -289,6 +289,7 @@ template <core::Node N, class Panel>
     for (const Caveat& caveat : plan->caveats) {
       if (caveat.kind == Caveat::Kind::kExcuse) panel.Excuse(caveat.monitors, caveat.text);
     }
+    for (const std::string_view name : plan->without) panel.Excuse({&name, 1}, "it is in expect.without");
   }
   if constexpr (requires { panel.KeepAlarmOf(""); }) {
     if (const std::optional<std::string> only = internal::OnlyAlarmOf(*plan)) panel.KeepAlarmOf(*only);

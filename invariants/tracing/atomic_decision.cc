@@ -14,7 +14,7 @@ namespace invariants::atomic_decision {
 namespace {
 
 struct AtomicDecision {
-  static constexpr Traits kTraits = kOfAgreedDecisions;
+  static constexpr Traits kTraits = kOfAgreedDecisions | kOfLastingDecisions;
   Column decided, kept, decided_by;  // the first decision about each trace
   NodeSet deciders;
   bool is_head_sampled{};  // the next span that is sampled out

@@ -465,6 +465,10 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
   constexpr int kMostNames = 100;
   if (from.holds_size() > kMostNames) return Problem("expect.holds", "want at most 100 names");
   to.holds.assign(from.holds().begin(), from.holds().end());
+  if (from.without_size() > kMostNames) return Problem("expect.without", "want at most 100 names");
+  to.without.assign(from.without().begin(), from.without().end());
+  if (std::ranges::count(to.without, from.violates()) > 0)
+    Problem("expect.without", "\"" + from.violates() + "\" is expected to be violated, so it must be judged");
   ReadPlainFields(*this, "expect", from, {}, to);
   const auto check = [&](const std::string& field, const auto& gaps) {
     if (gaps.size() > kMostNames) return Problem(field, "want at most 100 gaps");

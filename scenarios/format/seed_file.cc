@@ -310,6 +310,9 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   if (scenario.plan.settles_until_done && !scenario.proto.run().settle().starts_with(kSettleAtLeast))
     file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
   file.set_follows_progress(scenario.plan.follows_progress);
+  file.set_needs_effect(!report.violation && std::ranges::any_of(report.demands, [](const sim::Demand& demand) {
+    return demand.kind == sim::Demand::Kind::kFaultEffect && demand.subject.empty() && demand.met == 0;
+  }));
   if (!input.empty()) file.mutable_scenario()->mutable_traces()->set_source("input");
   auto awaited = report.awaited.begin();
   for (sim::FaultWindow window : report.windows) {
@@ -446,6 +449,7 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
   // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
   if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
   plan.follows_progress = proto.follows_progress();
+  plan.needs_effect = proto.needs_effect() || plan.programs != nullptr;
   plan.workload.tests_promises = proto.tests_promises();
   Reader reader(loaded.scenario.where);
   if (proto.name().empty()) reader.Problem("name", "want the scenario's name");

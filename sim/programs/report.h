@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "sim/assertion_counts.h"
@@ -27,6 +28,9 @@ struct NodeReport {
   std::uint64_t stalls = 0;
   bool left_early = false;  // it exited with 0 before any fault could disturb it
 };
+
+// The subject of the evidence about the user's test.
+inline constexpr std::string_view kTestOperation = "test";
 
 // One thing that the programs must have done before the run may hold.
 struct Evidence {
@@ -86,6 +90,7 @@ struct ProgramsReport {
   std::uint32_t client_machines = 0;
   std::vector<Stall> stalls{};  // only of a run with a trail
   TestNames tests{};
+  bool ended_untested = false;  // it was cut short since a fault could test nothing
 };
 
 // An empty report if the nodes are no programs.

@@ -8,7 +8,7 @@
 #include "scenarios/format/load.h"
 #include "tests/properties/false_alarms.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace properties::short_scenarios_test {
 namespace {

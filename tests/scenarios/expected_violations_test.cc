@@ -9,7 +9,7 @@
 #include "gtest/gtest.h"
 #include "scenarios/format/load.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace expected_violations_test {
 namespace {

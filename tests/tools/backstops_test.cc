@@ -19,7 +19,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools::backstops_test {
 namespace {

@@ -8,7 +8,7 @@
 #include "gtest/gtest.h"
 #include "tools/bind.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools::blocking_test {
 

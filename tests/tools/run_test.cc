@@ -12,8 +12,8 @@
 #include "tests/harness/temporary_folder.h"
 #include "tools/commands.h"
 #include "tools/experiments/campaign.h"
-#include "tools/experiments/verdict.h"
 #include "tools/support/exit_code.h"
+#include "tools/verdicts/verdict.h"
 #include "tools/views/report_json.h"
 #include "tools/views/report_text.h"
 

@@ -88,7 +88,7 @@ if(FAULTLINE_UNITY)
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
     # A group of their own would parse the same headers again.
-    if(group MATCHES "findings")
+    if(group MATCHES "findings|verdicts")
       set(group experiments)
     endif()
     if(group MATCHES "comparing")

@@ -6,8 +6,8 @@
 
 #include "invariants/consistency/convergence.h"
 #include "protocols/core/quorum.h"
-#include "tools/experiments/verdict.h"
 #include "tools/support/exit_code.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -5,8 +5,8 @@
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "tools/comparing/pipeline_model.h"
-#include "tools/experiments/verdict.h"
 #include "tools/support/interrupt.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -23,7 +23,7 @@
 #include "tools/experiments/names.h"
 #include "tools/experiments/notes.h"
 #include "tools/experiments/validation.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -4,7 +4,7 @@
 
 #include "invariants/traits.h"
 #include "tools/experiments/timeouts.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

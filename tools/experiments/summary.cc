@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "sim/programs/report.h"
-#include "tools/experiments/verdict.h"
 #include "tools/tallies/tier_tally.h"
 #include "tools/tallies/transaction_tally.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -278,6 +278,8 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
         });
   }
   const std::vector<std::string>& monitors = MonitorNames();
+  for (std::size_t i = 0; i < plan.without.size(); ++i)
+    check.Check(prefix + "expect.without[" + std::to_string(i) + "]", "invariant", plan.without[i], monitors);
   for (std::size_t i = 0; i < plan.holds.size(); ++i) {
     check.Check(prefix + "expect.holds[" + std::to_string(i) + "]", "invariant", plan.holds[i], monitors);
   }

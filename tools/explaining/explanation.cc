@@ -14,7 +14,6 @@
 #include "sim/observers/causality.h"
 #include "sim/programs/plan.h"
 #include "tools/experiments/names.h"
-#include "tools/experiments/verdict.h"
 #include "tools/explaining/cause_words.h"
 #include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/folding.h"
@@ -24,6 +23,7 @@
 #include "tools/explaining/wire_story.h"
 #include "tools/support/number_text.h"
 #include "tools/support/workers.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -12,10 +12,10 @@
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
-#include "tools/experiments/verdict.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/findings/seed_batches.h"
 #include "tools/programs/runners/awaited_tests.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace fix_check {

@@ -1,7 +1,7 @@
 #include "tools/findings/nearby_seeds.h"
 
-#include "tools/experiments/verdict.h"
 #include "tools/findings/recurrence.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 

@@ -7,8 +7,8 @@
 
 #include "scenarios/format/text.h"
 #include "sim/programs/report.h"
-#include "tools/experiments/verdict.h"
 #include "tools/fuzzing/fuzz.pb.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

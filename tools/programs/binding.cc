@@ -186,6 +186,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   DropCountedFacts(report);
   report.programs->assertions = cluster.assertions;
   report.programs->evidence = cluster.setup.evidence.Evidence();
+  report.programs->ended_untested = !cluster.untested.empty();
   if (!cluster.untested.empty()) report.programs->evidence.push_back(UntestedBecause(cluster.untested));
   cluster.operations.AddTotals(report.programs->evidence);
   if (!report.violation && !HasEarlierRules(cluster.setup.plan))

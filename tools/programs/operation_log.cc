@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "tools/programs/demands.h"
+#include "tools/programs/own_faults.h"
 
 namespace tools::programs {
 namespace {

@@ -6,10 +6,10 @@
 #include <utility>
 
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/verdict.h"
 #include "tools/shrinking/reduce.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/support/build_info.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -8,13 +8,13 @@
 #include "sim/programs/report.h"
 #include "tools/binding/availability.h"
 #include "tools/experiments/experiment.h"
-#include "tools/experiments/verdict.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/findings/signature.h"
 #include "tools/shrinking/protocols/fewer_faults.h"
 #include "tools/shrinking/protocols/plainest.h"
 #include "tools/shrinking/protocols/search.h"
 #include "tools/shrinking/protocols/trials.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -5,7 +5,7 @@
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
 #include "sim/promise_counts.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/monitor_json.h"
 #include "tools/views/programs_report.h"

@@ -12,7 +12,7 @@
 #include "sim/promise_counts.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/experiments/verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace register_store::promises_test {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "protocols/core/text.h"
 #include "sim/fault.h"
-#include "tools/programs/demands.h"
+#include "tools/programs/own_faults.h"
 #include "tools/programs/program.h"
 #include "tools/programs/runners/failed_tests.h"
 #include "tools/programs/workload.h"

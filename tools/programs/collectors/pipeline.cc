@@ -10,7 +10,7 @@
 #include "sim/model/physics.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/collectors/connections.h"
-#include "tools/programs/demands.h"
+#include "tools/programs/own_faults.h"
 #include "tools/programs/program.h"
 #include "tools/programs/services/sampling.h"
 #include "tools/programs/services/span_audit.h"

@@ -6,9 +6,9 @@
 #include "protocols/core/failed_check.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
-#include "tools/experiments/verdict.h"
 #include "tools/findings/signature.h"
 #include "tools/shrinking/reduce_tiers.h"
+#include "tools/verdicts/verdict.h"
 
 namespace tools::trials {
 namespace {

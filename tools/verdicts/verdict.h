@@ -1,14 +1,12 @@
 // Verdict: the one function that decides whether a run came out as its scenario expects. Commands only print it.
 //
-// Each invariant ends as held, violated, undecided (work or a check is unfinished), or without any check.
+// A run holds if nothing is violated, and it meets each demand that its plan makes of every run (demands.h).
 //
 // * `expect.violates: X` requires X to be the first violation. Any other violation is unexpected, unless
 //   `expect.known_gaps` names it.
-// * `expect.holds` names the invariants that must hold. Without that list, all must.
-// * An invariant may make no check if the situation that it checks need not arise. That exception ends if the scenario
-//   names it, or if no planned fault had an effect. With `expect.pooled`, any invariant may make no check.
-// * An undecided invariant never holds, and neither does a run that answered or stored nothing.
 // * Progress is not required if injected faults left too few intact disks (`Report::excused`).
+//
+// campaign_verdict.h judges many runs.
 #pragma once
 
 #include <string>
@@ -25,6 +23,7 @@ struct RunVerdict {
   int exit_code = 0;
   std::string known_gap{};                   // why the violation is tolerated
   std::vector<sim::Shortfall> shortfalls{};  // why the outcome is inconclusive
+  std::vector<sim::Demand> demands{};        // with the run's evidence
 };
 
 // A pure function of the plan's expectations and the run's observations.
@@ -47,9 +46,6 @@ std::string Unfinished(const sim::Report& report);
 // That, or else the first shortfall. Empty if the run is as expected, or not inconclusive.
 std::string DoubtAbout(const sim::Report& report);
 
-// Whether the run lost spans and stored none. Samplers may have dropped the others.
-bool LostAllItKept(const sim::Report& report);
-
 // Whether the run's first violation was of this monitor. False if the run could not be made.
 inline bool Violates(const sim::Report& report, const std::string& monitor) {
   return report.violation && report.violation->monitor == monitor;
@@ -63,7 +59,7 @@ inline bool Violates(const absl::StatusOr<sim::Report>& report, const std::strin
 void Excuse(const std::string& why, sim::Report& report);
 void ExcuseService(const std::string& why, sim::Report& report);
 
-// The run is inconclusive only because its faults tested no promise. That fails many runs only if none is tested.
+// The run is inconclusive only because its faults tested nothing. That fails many runs only if none is tested.
 bool IsUntested(const sim::Report& report);
 bool IsTested(const sim::Report& report);
 
