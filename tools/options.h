@@ -24,6 +24,9 @@ struct ExportOptions {
   std::optional<std::uint64_t> at_event{};  // none: at the end of the run
 };
 
+// The default share of a scenario's runs that may be undecided, in parts per billion.
+inline constexpr std::uint32_t kUsualMaxUndecided = 20'000'000;
+
 struct RunOptions {
   std::string scenario;
   std::optional<SeedRange> seeds;  // none: the scenario's own first seed
@@ -41,6 +44,7 @@ struct RunOptions {
   std::string plot{};      // with `margin`: an SVG file
   std::string protocol{};  // empty: the scenario's own
   ExportOptions exports{};
+  std::optional<std::uint32_t> max_undecided{};  // none: kUsualMaxUndecided
 };
 
 struct CompareOptions {
@@ -101,6 +105,7 @@ struct FuzzOptions {
   bool default_shrink_events = true;  // `shrink_events` was not typed, so large runs get more
   bool packs = false;                 // each finding of programs also gets a pack
   bool requires_assertions = false;
+  std::optional<std::uint32_t> max_undecided{};  // none: kUsualMaxUndecided
 };
 
 // One run of a scenario, and a question about it.
@@ -132,6 +137,7 @@ struct MergeOptions {
   std::string sightings{};              // a file of earlier campaigns, to which this one is added; empty: none
   std::string view{};                   // a page; empty: none
   bool requires_assertions = false;
+  std::optional<std::uint32_t> max_undecided{};  // none: that of the shards
 };
 
 struct CheckOptions {

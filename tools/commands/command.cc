@@ -1,6 +1,8 @@
 #include "tools/commands/command.h"
 
 #include <algorithm>
+#include <array>
+#include <string_view>
 #include <thread>
 
 #include "protocols/core/params.h"
@@ -117,6 +119,41 @@ void Command::AddJobs(std::uint32_t& jobs) {
 
 void Command::AddSets(std::vector<std::string>& sets) {
   Add("--set PATH=VALUE", sets, "change one field, as in cluster.nodes=7");
+}
+
+namespace {
+constexpr std::array<std::string_view, 2> kSetsOfExplore{"swarm.explore=true", "expect.pooled=true"};
+}  // namespace
+
+void Command::AddExplore(std::vector<std::string>& sets, std::function<bool()> applies) {
+  auto& explore = Variable<bool>();
+  Add("--explore", explore, "let nine seeds in ten draw more faults, and the settings that the scenario leaves open");
+  Then([&explore, &sets, applies = std::move(applies)] {
+    if (explore && applies()) sets.insert(sets.begin(), kSetsOfExplore.begin(), kSetsOfExplore.end());
+    return absl::OkStatus();
+  });
+}
+
+std::string SetWords(const std::vector<std::string>& sets) {
+  const bool explores = std::ranges::mismatch(kSetsOfExplore, sets).in1 == kSetsOfExplore.end();
+  std::string words = explores ? " --explore" : "";
+  for (std::size_t i = explores ? kSetsOfExplore.size() : 0; i < sets.size(); ++i)
+    words += " --set " + ShellQuoted(sets[i]);
+  return words;
+}
+
+void Command::AddMaxUndecided(std::optional<std::uint32_t>& share, const std::string& usual) {
+  const auto read = [&share](const std::string& typed) {
+    const absl::StatusOr<std::uint32_t> parts = core::ParsePartsPerBillion(typed == "0" ? "0%" : typed);
+    if (parts.ok()) share = *parts;
+    return parts.status();
+  };
+  AddParsed("--max-undecided SHARE",
+            "exit with 2 if more of a scenario's runs are undecided; 0 allows none (default: " + usual + ")", read);
+}
+
+std::string MaxUndecidedWords(std::optional<std::uint32_t> share) {
+  return share ? " --max-undecided " + core::FormatPartsPerBillion(*share) : "";
 }
 
 Argument& Command::AddAllowPrograms() {

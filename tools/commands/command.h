@@ -88,6 +88,9 @@ class Command {
   void AddSeeds(std::optional<SeedRange>& seeds, std::string help_of_range = "run the seeds A..B, both included");
   void AddJobs(std::uint32_t& jobs);
   void AddSets(std::vector<std::string>& sets);
+  // --explore, which stands for two of `sets`. They come first, so that --set may change them.
+  void AddExplore(std::vector<std::string>& sets, std::function<bool()> applies);
+  void AddMaxUndecided(std::optional<std::uint32_t>& share, const std::string& usual = "2%");
   // A test's command may follow "--". `take` gets the name of its scenario, and returns false if it has one already.
   void TakesTest(std::function<bool(const std::string&)> take) { take_test_ = std::move(take); }
   // For every command that can run a scenario.
@@ -120,6 +123,10 @@ class Command {
   std::function<int()> run_;
   std::function<Invocation()> invocation_;
 };
+
+// The options that repeat these: " --explore --set cluster.nodes=3".
+std::string SetWords(const std::vector<std::string>& sets);
+std::string MaxUndecidedWords(std::optional<std::uint32_t> share);
 
 struct CommandEntry {
   int place;  // the help lists commands in this order; command_line.cc has the headings

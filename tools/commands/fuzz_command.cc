@@ -65,7 +65,8 @@ absl::StatusOr<FuzzTarget> MakeTarget(const std::string& scenario, const std::st
   if (!variant.empty() && loaded.plan.faults.empty() && !loaded.proto.has_swarm())
     experiment->notes.push_back({"faults", "there are none; add `swarm {}` to let each seed draw them"});
   const std::string name = experiment->protocol->name;
-  return FuzzTarget{scenarios::IsTestCommand(scenario) ? loaded.origin.name : scenario, name, *std::move(experiment)};
+  return FuzzTarget{scenarios::IsTestCommand(scenario) ? loaded.origin.name : scenario, name, *std::move(experiment),
+                    scenario, protocol};
 }
 
 // Adds each shipped scenario on each of the protocols that can run it.
@@ -202,7 +203,7 @@ class FuzzSession {
   void Annotate(const Discovery& discovery);
   absl::Status WriteStats();
   [[nodiscard]] int PackFindings() const;
-  [[nodiscard]] std::string NeverChecked() const;
+  [[nodiscard]] std::string CommandOfRun(std::uint64_t run, std::uint64_t seed) const;
   int Conclude(int code);
   std::vector<TestCase> TestCases() const;
   absl::Status WriteJUnit(const std::string& error) const;
@@ -240,6 +241,7 @@ absl::Status FuzzSession::Resume() {
   const std::uint64_t runs_of_it = before->runs;
   const bool ours = begun && !program.empty() && before->program == program;
   results_ = ours ? *std::move(before) : Nothing(plan_, Version(), program);
+  results_.max_undecided = {options_.max_undecided.value_or(kUsualMaxUndecided)};
   runs_before_ = results_.runs;
   cells_then_ = results_.cells.size();
   found_ = results_.violated;
@@ -410,26 +412,20 @@ int FuzzSession::Run() {
   progress_.Clear();
   results_.shares.front().unfinished = StopRequested();
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
-  const std::string unchecked = NeverChecked();
-  if (!unchecked.empty()) PrintNote("inconclusive: no run checked " + unchecked + " (expect.holds)");
-  int at_least = unchecked.empty() ? kAsExpected : kInconclusive;
+  int at_least = kAsExpected;
   if (options_.packs) at_least = Worse(at_least, PackFindings());
   if (options_.requires_assertions) at_least = Worse(at_least, RequireAssertions(results_.assertions));
   const int code = Conclude(Worse(CodeOf(results_), at_least));
   return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), at_least) : code;
 }
 
-// `pooled` allows a named invariant to make no checks in one run, but not in all of them. Empty: each made some.
-std::string FuzzSession::NeverChecked() const {
-  if (results_.runs <= plan_.targets.size()) return "";
-  for (const FuzzTarget& target : plan_.targets) {
-    const sim::Plan& plan = target.experiment.scenario.plan;
-    for (const std::string& name : plan.holds) {
-      const auto total = results_.judged.find(name);
-      if (plan.pooled && total != results_.judged.end() && total->second.times == 0) return name;
-    }
-  }
-  return "";
+std::string FuzzSession::CommandOfRun(std::uint64_t run, std::uint64_t seed) const {
+  const FuzzTarget& target = plan_.TargetOf(run);
+  RunOptions one;
+  one.scenario = target.typed_scenario;
+  one.protocol = target.typed_protocol;
+  one.sets = options_.sets;
+  return CommandLine(one, SeedWords(seed));
 }
 
 int FuzzSession::Conclude(int code) {
@@ -438,7 +434,10 @@ int FuzzSession::Conclude(int code) {
     Print(FuzzJson(
         results_, [](FieldWriter&) {}, untried));
   } else if (!options_.output.quiet || code != kAsExpected) {
-    Print(FuzzText(results_, style_, options_.output.verbose));
+    const auto repeat = [this](const std::string& /*target*/, std::uint64_t run, std::uint64_t seed) {
+      return CommandOfRun(run, seed);
+    };
+    Print(FuzzText(results_, style_, options_.output.verbose, repeat));
     if (untried && results_.findings.empty()) Print(UntriedText(*untried, options_.output.verbose));
   }
   if (const absl::Status written = WriteJUnit(""); !written.ok()) return PrintErrors(written);
@@ -484,10 +483,16 @@ std::vector<TestCase> FuzzSession::TestCases() const {
   AddUnsupported("fuzz", results_.unsupported, cases);
   if (results_.missed > 0)
     cases.push_back({"fuzz", "expected violation", "missed in " + std::to_string(results_.missed) + " runs", "", ""});
-  if (const std::vector<std::string> useless = results_.UselessTargets(); !useless.empty()) {
-    cases.push_back({"fuzz", "verdict", "", "inconclusive: " + useless.front() + " lost every span", ""});
-  } else if (CodeWithoutViolations(results_) == kInconclusive) {
-    cases.push_back({"fuzz", "verdict", "", "inconclusive in " + Count(results_.inconclusive, "run"), ""});
+  const CampaignVerdict verdict = JudgeCampaign(results_.demands, results_.max_undecided);
+  if (!verdict.doubts.empty()) {
+    const CampaignDoubt& first = verdict.doubts.front();
+    const std::string why =
+        first.target + ": " + DoubtText(first, results_.demands.at(first.target), results_.max_undecided);
+    const std::string all = DoubtsText(results_.demands, results_.max_undecided, true, {});
+    cases.push_back(verdict.lacks_violation ? TestCase{"fuzz", "verdict", why, "", all}
+                                            : TestCase{"fuzz", "verdict", "", "inconclusive: " + why, all});
+  } else if (verdict.code_without_failures == kInconclusive) {
+    cases.push_back({"fuzz", "verdict", "", "inconclusive: no run was made", ""});
   }
   return cases;
 }
@@ -565,8 +570,7 @@ void DescribeFuzz(Command& command) {
   command.TakesTest([&options](const std::string& name) { return std::exchange(options.scenarios, {name}).empty(); });
   command.Add("--protocol NAME", options.protocols, "run them on this protocol; may be given several times");
   command.AddSets(options.sets);
-  auto& explore = command.Variable<bool>();
-  command.Add("--explore", explore, "let each seed draw more faults, and the settings that the scenario leaves open");
+  command.AddExplore(options.sets, [&options] { return !options.scenarios.empty(); });
   command.AddAllowPrograms();
   command.Group("Runs");
   command.AddCount("--runs", options.runs, "total number of runs (default: 1000; with programs: 200)");
@@ -586,6 +590,7 @@ void DescribeFuzz(Command& command) {
   command.AddParsed("--shard I/N", "run shard I of N, counted from 0", std::bind_front(ReadShard, std::ref(options)));
   command.AddParsed("--recheck SHARE", "share of the runs to repeat as a determinism check (default: 5%)",
                     std::bind_front(ReadRecheck, std::ref(options)));
+  command.AddMaxUndecided(options.max_undecided);
   command.Group("Violations");
   command.Add("--corpus FOLDER", options.corpus, "the folder to write to (default: found)");
   command.AddCount("--max-violations", options.max_causes,
@@ -610,8 +615,6 @@ void DescribeFuzz(Command& command) {
   command.AddOutput(options.output, "also print the coverage and its gaps, and the scenarios that `all` leaves out");
   command.Then([&] {
     constexpr std::uint64_t kDefaultRuns = 1000;
-    if (explore && !options.scenarios.empty())
-      options.sets.insert(options.sets.begin(), {"swarm.explore=true", "expect.pooled=true"});
     if (keep_going) options.max_causes = 0;
     options.default_shrink_events = !shrink_events;
     options.shrink_events = no_shrink ? 0 : shrink_events.value_or(options.shrink_events);
@@ -625,8 +628,8 @@ void DescribeFuzz(Command& command) {
       "A run depends only on its number. So a campaign resumes if it is restarted with the same arguments and\n"
       "corpus, unless the program has changed. Shards joined by `faultline merge` equal the unsharded campaign\n"
       "if none of them stopped at a violation: use --keep-going.\n"
-      "Exit status: 0 nothing found, 1 violations, 2 a run was inconclusive or none was made, 3 could not run,\n"
-      "4 a repeated run gave another digest. Untested runs give 2 only if their scenario has no tested one.\n"
+      "Exit status: 0 nothing found, 1 violations, 2 too many undecided runs, or something that no run has shown,\n"
+      "3 could not run, 4 a repeated run gave another digest.\n"
       "Examples:\n"
       "  faultline fuzz --for 10m\n"
       "  faultline fuzz --keep-going -- ./queue_test\n"
@@ -645,7 +648,7 @@ std::string CommandLine(const FuzzOptions& options) {
     scenarios::IsTestCommand(scenario) ? test = " " + scenario : line += " " + ShellQuoted(scenario);
   }
   for (const std::string& protocol : options.protocols) line += " --protocol " + ShellQuoted(protocol);
-  for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
+  line += SetWords(options.sets) + MaxUndecidedWords(options.max_undecided);
   if (options.runs) line += " --runs " + std::to_string(*options.runs);
   if (options.for_) line += " --for " + core::FormatDuration(*options.for_);
   if (options.first_seed != 1) line += " " + SeedWords(options.first_seed);

@@ -14,6 +14,8 @@
 #include "tools/fuzzing/fuzz_report.h"
 #include "tools/fuzzing/review_page.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/suggestion.h"
+#include "tools/verdicts/campaign_verdict.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 
@@ -53,6 +55,9 @@ class Merge {
         Source& source = found_[{CampaignOf(name), run}];
         source = {&corpus, finding};
       }
+      for (const auto& [target, total] : results.demands) {
+        for (const auto& [run, first] : total.first_undecided) undecided_[{CampaignOf(name), run}] = &corpus;
+      }
     }
     return absl::OkStatus();
   }
@@ -85,9 +90,19 @@ class Merge {
         if (!kept.ok()) return kept;
         if (absl::Status copied = out.AdoptSeed(*source.corpus, campaign, run); !copied.ok()) return copied;
       }
+      for (const auto& [target, total] : results.demands) {
+        for (const auto& [run, first] : total.first_undecided) {
+          if (absl::Status copied = out.AdoptUndecided(*undecided_.at({campaign, run}), campaign, run); !copied.ok())
+            return copied;
+        }
+      }
       if (const absl::Status saved = out.WriteResults(NameOf(campaign, results), results); !saved.ok()) return saved;
     }
     return absl::OkStatus();
+  }
+
+  void AllowUndecided(sim::Ratio share) {
+    for (auto& [campaign, results] : campaigns_) results.max_undecided = share;
   }
 
   const std::map<std::string, FuzzResults>& campaigns() const { return campaigns_; }
@@ -125,6 +140,7 @@ class Merge {
   std::map<std::string, FuzzResults> campaigns_;
   std::map<std::string, std::vector<ShardProgress>> shares_;
   std::map<std::pair<std::string, std::uint64_t>, Source> found_;
+  std::map<std::pair<std::string, std::uint64_t>, const Corpus*> undecided_;
 };
 
 absl::StatusOr<std::optional<Baseline>> ReadBaseline(const std::string& folder) {
@@ -165,7 +181,10 @@ int CodeOfMerge(const std::vector<Review>& reviews, const MergeOptions& options,
     const bool holes = HasHoles(review, options);
     if (holes && options.all_shards) return kInconclusive;
     if (options.requires_assertions) code = Worse(code, RequireAssertions(review.results->assertions));
-    code = Worse(code, review.failed ? kUnexpected : holes ? kInconclusive : CodeWithoutViolations(*review.results));
+    // A baseline or a canary may excuse a failed run, so the review decides about those.
+    const CampaignVerdict verdict = JudgeCampaign(review.results->demands, review.results->max_undecided);
+    code = Worse(code, holes ? kInconclusive : verdict.code_without_failures);
+    if (review.failed || (verdict.lacks_violation && !holes)) code = Worse(code, kUnexpected);
   }
   return code;
 }
@@ -178,7 +197,11 @@ void Say(const std::vector<Review>& reviews, const MergeOptions& options) {
       continue;
     }
     if (!review.roll.complete() || HasHoles(review, options)) Print(RollText(review.roll));
-    Print(FuzzText(*review.results, style, options.output.verbose) + ReviewText(review, style));
+    const auto repeat = [&](const std::string& /*target*/, std::uint64_t run, std::uint64_t /*seed*/) {
+      const absl::StatusOr<Corpus> out = Corpus::Read(options.out);
+      return out.ok() ? Suggest("replay") + " " + ShellQuoted(out->UndecidedPath(review.campaign, run)) : "";
+    };
+    Print(FuzzText(*review.results, style, options.output.verbose, repeat) + ReviewText(review, style));
   }
   if (reviews.empty()) Print("no *.results files in these folders\n");
 }
@@ -229,6 +252,7 @@ int MergeCommand(const MergeOptions& options) {
     if (written.ok()) written = merge.Write(*out);
     if (!written.ok()) return PrintErrors(written);
   }
+  if (options.max_undecided) merge.AllowUndecided({*options.max_undecided});
   const std::vector<Review> reviews = ReviewsOf(merge, options, *baseline);
   const int code = CodeOfMerge(reviews, options, absent);
   Say(reviews, options);
@@ -252,6 +276,7 @@ void DescribeMerge(Command& command) {
               "a file that records when each cause was seen; it is read and updated");
   command.Add("--require-assertions", options.requires_assertions,
               "exit with 2 unless some run has satisfied each assertion of the programs");
+  command.AddMaxUndecided(options.max_undecided, "that of the shards");
   command.Add("--view FILE", options.view, "write the causes, alarms and speed as one HTML page");
   command.AddAllowPrograms().help = "add this option to the replay commands of --view; merge runs no program";
   command.AddOutput(options.output, "also print the coverage and its gaps");
@@ -262,7 +287,8 @@ void DescribeMerge(Command& command) {
   });
   command.SetFooter(
       "Exit status: 0 nothing found, 1 violations or a canary that was not found, 2 a shard is missing,\n"
-      "3 the corpora are not of one campaign, or OUT has results that would be lost.\n"
+      "or the campaign is inconclusive as in `fuzz`, 3 the corpora are not of one campaign,\n"
+      "or OUT has results that would be lost.\n"
       "Examples:\n"
       "  faultline merge all shard-0 shard-1\n"
       "  faultline merge all shard-* --all-shards --sightings sightings.txtpb --view report.html");

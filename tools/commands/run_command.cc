@@ -37,9 +37,10 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
-#include "tools/tallies/operation_totals.h"
+#include "tools/verdicts/campaign_verdict.h"
 #include "tools/verdicts/verdict.h"
 #include "tools/views/assertion_report.h"
+#include "tools/views/campaign_text.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/junit.h"
@@ -64,7 +65,8 @@ std::string OutputWords(const RunOptions& options) {
   if (!options.recording.empty()) words += " --recording " + ShellQuoted(options.recording);
   if (!options.history.empty()) words += " --history " + ShellQuoted(options.history);
   if (!options.junit.empty()) words += " --junit " + ShellQuoted(options.junit);
-  return words + ExportWords(options.exports) + (options.output.json ? " --format json" : "");
+  return words + ExportWords(options.exports) + MaxUndecidedWords(options.max_undecided) +
+         (options.output.json ? " --format json" : "");
 }
 
 std::vector<OutputFile> OutputsOfRun(const RunOptions& options) {
@@ -128,7 +130,6 @@ class RunSession {
   void PrintDrawn(const sim::Report& report);
   void Keep(const sim::Report& report);
   void ShowProgress();
-  [[nodiscard]] std::string DoubtAboutPool() const;
   void Conclude();
   void ShowViolation();
   void ShowStory();
@@ -161,7 +162,6 @@ class RunSession {
   std::atomic<std::int64_t> reached_ = 0;  // the simulated time of a run in progress
   Exports exports_{options_.exports, OutputsOfRun(options_), experiment_.inputs};
   Summary summary_;
-  OperationTotals operations_;
   core::Duration settle_asked_for_{};
   std::optional<sim::Report> kept_;        // the run that files and explanations are about
   std::optional<sim::Report> first_;       // the first seed's run
@@ -194,10 +194,8 @@ int RunSession::Run() {
 }
 
 void RunSession::Hear(const sim::Report& report) {
-  if (!many() || !IsUntested(report)) Worsen(ExitCodeOf(plan_, report));
   summary_.Add(report);
   settle_asked_for_ = std::max(settle_asked_for_, SettleAskedFor(report));
-  operations_.Add(plan_.name, report);
   if (!first_) first_ = report;
   if (!unexpected_ && !ways().has_handlers && !report.as_expected) unexpected_ = report;
   Keep(report);
@@ -246,24 +244,14 @@ void RunSession::ShowProgress() {
   progress_.Show(line);
 }
 
-// `pooled` allows one run to make no checks of an invariant, or to lose every span, but not all runs. Empty: no doubt.
-std::string RunSession::DoubtAboutPool() const {
-  if (const std::vector<std::string> failed = operations_.NeverSucceeded(); !failed.empty())
-    return "the operation " + failed.front() + " succeeded in no run";
-  if (many() && summary_.untested > 0 && summary_.tested == 0) return "the faults tested no promise in any run";
-  if (!plan_.pooled || !many() || summary_.violated + summary_.excused >= summary_.runs) return "";
-  if (summary_.lost_all == summary_.runs) return "every run lost spans, and stored none";
-  const std::vector<std::string> unchecked = summary_.NeverChecked();
-  return unchecked.empty() ? "" : "no run checked " + absl::StrJoin(unchecked, ", ");
-}
-
 void RunSession::Conclude() {
-  const std::string doubt = DoubtAboutPool();
-  if (!doubt.empty()) Worsen(kInconclusive);
+  const sim::Ratio max_undecided{options_.max_undecided.value_or(kUsualMaxUndecided)};
+  const CampaignVerdict verdict = JudgeCampaign(summary_.demands, max_undecided);
+  Worsen(verdict.exit_code);
   const bool speak = text() && summary_.runs != 0 && (!options_.output.quiet || exit_code_ != kAsExpected);
   if (speak && kept_ && kept_->violation) ShowViolation();
   if (speak && many()) Print((kept_ ? "\n" : "") + (brief() ? BriefSummaryText : SummaryText)(plan_, summary_, style_));
-  if (speak && !doubt.empty()) Print("inconclusive  " + doubt + "\n");
+  if (speak && (many() || verdict.lacks_violation)) Print(DoubtsText(summary_.demands, max_undecided, false, style_));
   WriteFiles();
   if (const auto& shown = kept_ ? kept_ : unexpected_ ? unexpected_ : first_) Export(shown->seed, &*shown);
   Recheck();
@@ -467,6 +455,10 @@ void RunSession::PrintNextStep() {
                  CommandLine(options_, many() ? SeedWords(seeds_.first, seeds_.last) : SeedWords(seeds_.first)) +
                  " --set run.settle=" + core::FormatDuration(settle_asked_for_) + "\n");
   }
+  if (const auto total = summary_.demands.find(""); many() && !unexpected_ && total->second.undecided > 0) {
+    const std::uint64_t seed = total->second.first_undecided.begin()->second.seed;
+    return Print("try           " + CommandLine(options_, SeedWords(seed)) + "\n");
+  }
   if (exit_code_ == kInconclusive && !many() && summary_.unfinished == 0) Print(NeverAnnounced(*kept_) + Hint());
   if (unexpected_ && options_.exports.logs.empty())
     return Print("try           " + CommandLine(options_, SeedWords(unexpected_->seed) + " --logs logs") + "\n");
@@ -540,6 +532,8 @@ void DescribeRun(Command& command) {
   command.AddSeeds(options.seeds);
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
+  command.AddExplore(options.sets, [&options] { return !options.scenario.empty(); });
+  command.AddMaxUndecided(options.max_undecided);
   command.Add("--traces PATH", options.traces,
               "use these traces instead: a file or folder from a collector, SDK, Tempo, Jaeger or Zipkin");
   auto& keep_going = command.Variable<bool>();
@@ -592,7 +586,7 @@ std::string CommandLine(const RunOptions& options, const std::string& seeds) {
   const bool is_test = scenarios::IsTestCommand(options.scenario);
   std::string line = is_test ? ProgramName() + " run" : Suggest("run") + " " + ShellQuoted(options.scenario);
   if (!options.protocol.empty()) line += " --protocol " + ShellQuoted(options.protocol);
-  for (const std::string& set : options.sets) line += " --set " + ShellQuoted(set);
+  line += SetWords(options.sets);
   if (!options.traces.empty()) line += " --traces " + ShellQuoted(options.traces);
   return line + " " + seeds + (is_test ? " " + options.scenario : "");
 }

@@ -17,6 +17,8 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/tallies/tier_tally.h"
+#include "tools/verdicts/verdict.h"
+#include "tools/views/campaign_text.h"
 #include "tools/views/report_text.h"
 #include "tools/views/tier_report.h"
 
@@ -101,9 +103,11 @@ std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   std::vector<std::string> notes;
   for (const auto& [name, summary, counts, requests, incidents] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
-    if (summary.untested > 0)
-      notes.push_back(absl::StrCat("column ", name, ": the faults tested no promise in ", summary.untested, " of ",
-                                   Count(summary.runs, "run")));
+    if (const std::uint64_t untested = SumOf(summary.demands, &TargetTotals::untested); untested > 0)
+      notes.push_back(absl::StrCat("column ", name, ": the faults had no effect, or tested no promise, in ", untested,
+                                   " of ", Count(summary.runs, "run")));
+    for (const std::string& unmet : UnmetDemandsText(summary.demands))
+      notes.push_back(absl::StrCat("column ", name, ": ", unmet));
     if (summary.unfinished == 0) continue;
     notes.push_back(absl::StrCat("column ", name, ": ", summary.unfinished, " of ", Count(summary.runs, "run"),
                                  " inconclusive: ", summary.why_unfinished));
@@ -138,11 +142,14 @@ int SweepCommand(const SweepOptions& options) {
   CatchInterrupts();
   Progress progress(options.output.progress);
   std::vector<SweepColumn> columns;
+  bool has_untested_column = false;
   for (const SweepPoint& point : *points) {
     SweepColumn column{point.name, {}, {}};
     const auto show = [&] { progress.Show(absl::StrCat("  ", column.name, "  ", Count(column.summary.runs, "run"))); };
+    bool is_untested = false;
     const auto hear = [&](const sim::Report& report) {
       column.summary.Add(report);
+      is_untested = is_untested || (IsUntested(report) && !LacksEffect(report));  // a value may turn a fault off
       if (report.tiers) AddTierCounts(*report.tiers, column.counts);
       if (report.requests) column.Add(*report.requests);
       column.incidents.Add(report);
@@ -153,6 +160,7 @@ int SweepCommand(const SweepOptions& options) {
     progress.Clear();
     if (!outcome.status.ok()) return PrintErrors(outcome.status);
     if (outcome.stopped) break;
+    has_untested_column |= is_untested && SumOf(column.summary.demands, &TargetTotals::tested) == 0;
     columns.push_back(std::move(column));
   }
   PrintSweep(options, first.plan.name, seeds, columns);
@@ -160,10 +168,8 @@ int SweepCommand(const SweepOptions& options) {
     std::fprintf(stderr, "interrupted after %zu of %zu configurations\n", columns.size(), points->size());
     return InterruptCode();
   }
-  const auto is_unfinished = [](const SweepColumn& column) {
-    return column.summary.unfinished > 0 || (column.summary.untested > 0 && column.summary.tested == 0);
-  };
-  return std::ranges::any_of(columns, is_unfinished) ? kInconclusive : kAsExpected;
+  const auto is_unfinished = [](const SweepColumn& column) { return column.summary.unfinished > 0; };
+  return has_untested_column || std::ranges::any_of(columns, is_unfinished) ? kInconclusive : kAsExpected;
 }
 
 void DescribeSweep(Command& command) {

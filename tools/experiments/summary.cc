@@ -83,9 +83,7 @@ void Summary::Add(const sim::Report& report) {
   if (report.transactions)
     AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
-  lost_all += LostAllItKept(report) ? 1 : 0;
-  tested += IsTested(report) ? 1 : 0;
-  untested += IsUntested(report) ? 1 : 0;
+  demands[""].Add(report.seed, report);
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);
@@ -99,14 +97,6 @@ void Summary::Add(const sim::Report& report) {
     starts += node.starts;
     calls += node.calls;
   }
-}
-
-std::vector<std::string> Summary::NeverChecked() const {
-  std::vector<std::string> names;
-  for (const auto& [name, total] : monitors) {
-    if (total.judged == 0 && total.inconclusive == runs && total.no_occasion == 0) names.push_back(name);
-  }
-  return names;
 }
 
 }  // namespace tools

@@ -18,6 +18,7 @@
 #include "sim/roles.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/tallies/span_totals.h"
+#include "tools/verdicts/demand_totals.h"
 
 namespace tools {
 
@@ -84,12 +85,9 @@ struct Summary {
   // Victims by kind of fault, then by role and phase. Unlike `coverage`, it also holds a protocol's own names.
   std::map<std::string, std::map<std::pair<std::string_view, std::string_view>, std::uint64_t>> cells{};
   SpanTotals spans{};
-  std::uint64_t lost_all = 0;              // runs that lost spans and stored none
-  std::uint64_t tested = 0, untested = 0;  // runs whose faults tested a promise, and that lack only that to hold
+  DemandTotals demands{};  // of its one target, which has no name
 
   void Add(const sim::Report& report);
-  // The invariants that applied to every run, must make checks, and made none.
-  [[nodiscard]] std::vector<std::string> NeverChecked() const;
 };
 
 }  // namespace tools

@@ -87,7 +87,7 @@ std::vector<fs::path> EntriesOf(const fs::path& folder) {
 // lock holder knows that none of them is about to rename such a file.
 void SweepUp(const fs::path& corpus) {
   std::vector<fs::path> folders = EntriesOf(corpus / "violations");
-  folders.insert(folders.end(), {corpus, corpus / "shards", corpus / "unshrunk"});
+  folders.insert(folders.end(), {corpus, corpus / "shards", corpus / "undecided", corpus / "unshrunk"});
   for (const fs::path& folder : folders) {
     for (const fs::path& path : EntriesOf(folder)) {
       const std::string name = path.filename().string(), cause = LinkedCause(path);
@@ -115,6 +115,10 @@ absl::StatusOr<FuzzResults> ReadResultsFile(const std::string& path) {
   const absl::StatusOr<std::string> text = scenarios::ReadTextFile(path, kMostResultsBytes);
   if (!text.ok()) return text.status();
   return ParseFuzzResults(*text, scenarios::Printable(path));
+}
+
+std::string NameOfRun(const std::string& name, std::uint64_t run) {
+  return name.substr(0, name.find('-')) + "-" + std::to_string(run) + ".seed";
 }
 
 std::string SeenLine(const ShrunkViolation& finding) {
@@ -171,23 +175,42 @@ absl::Status Corpus::Keep(const ShrunkViolation& finding, const scenarios::SeedF
 }
 
 std::string Corpus::SeedPath(const std::string& name, std::uint64_t run) const {
-  return Path("unshrunk/" + name.substr(0, name.find('-')) + "-" + std::to_string(run) + ".seed");
+  return Path("unshrunk/" + NameOfRun(name, run));
 }
 
 absl::Status Corpus::KeepSeed(const std::string& name, std::uint64_t run, const scenarios::SeedFile& file) const {
-  const Lock lock(Path(".lock"));
-  if (absl::Status made = MakeFolder(Path("unshrunk")); !made.ok()) return made;
-  return scenarios::SaveSeedFile(SeedPath(name, run), file);
+  return Save(SeedPath(name, run), file);
 }
 
 absl::Status Corpus::AdoptSeed(const Corpus& other, const std::string& name, std::uint64_t run) const {
-  const std::string from = other.SeedPath(name, run);
+  return CopyIfPresent(other.SeedPath(name, run), SeedPath(name, run));
+}
+
+std::string Corpus::UndecidedPath(const std::string& name, std::uint64_t run) const {
+  return Path("undecided/" + NameOfRun(name, run));
+}
+
+absl::Status Corpus::KeepUndecided(const std::string& name, std::uint64_t run, const scenarios::SeedFile& file) const {
+  return Save(UndecidedPath(name, run), file);
+}
+
+absl::Status Corpus::AdoptUndecided(const Corpus& other, const std::string& name, std::uint64_t run) const {
+  return CopyIfPresent(other.UndecidedPath(name, run), UndecidedPath(name, run));
+}
+
+absl::Status Corpus::Save(const std::string& path, const scenarios::SeedFile& file) const {
+  const Lock lock(Path(".lock"));
+  if (absl::Status made = MakeFolder(fs::path(path).parent_path()); !made.ok()) return made;
+  return scenarios::SaveSeedFile(path, file);
+}
+
+absl::Status Corpus::CopyIfPresent(const std::string& from, const std::string& to) const {
   if (!Exists(from)) return absl::OkStatus();
   const absl::StatusOr<std::string> bytes = scenarios::ReadFile(from, scenarios::kMostSeedFileBytes);
   if (!bytes.ok()) return bytes.status();
   const Lock lock(Path(".lock"));
-  if (absl::Status made = MakeFolder(Path("unshrunk")); !made.ok()) return made;
-  return scenarios::WriteFile(SeedPath(name, run), *bytes);
+  if (absl::Status made = MakeFolder(fs::path(to).parent_path()); !made.ok()) return made;
+  return scenarios::WriteFile(to, *bytes);
 }
 
 // Lines are sorted and unique, so the file does not depend on the order of the processes.

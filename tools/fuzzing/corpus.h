@@ -4,6 +4,7 @@
 //   latest                          a link to the violation that was found last
 //   stats.json                      progress: the only file that depends on wall-clock time
 //   shards/<campaign>-0-of-1.results
+//   undecided/<campaign>-<run>.seed the first undecided runs of each target
 //   unshrunk/<campaign>-<run>.seed  a violation as found, saved before it is shrunk
 //   violations/<invariant>-<cause>/ first.seed  smallest.seed  explain.txt  seen.txt
 //
@@ -48,6 +49,12 @@ class Corpus {
   // Copies that file from another corpus. Older corpora have none.
   [[nodiscard]] absl::Status AdoptSeed(const Corpus& other, const std::string& name, std::uint64_t run) const;
 
+  // Like these three, for an undecided run.
+  [[nodiscard]] std::string UndecidedPath(const std::string& name, std::uint64_t run) const;
+  [[nodiscard]] absl::Status KeepUndecided(const std::string& name, std::uint64_t run,
+                                           const scenarios::SeedFile& file) const;
+  [[nodiscard]] absl::Status AdoptUndecided(const Corpus& other, const std::string& name, std::uint64_t run) const;
+
   // The results so far of the campaign with this name; empty results if it has no file.
   absl::StatusOr<FuzzResults> ReadResults(const std::string& name) const;
   absl::Status WriteResults(const std::string& name, const FuzzResults& results) const;
@@ -66,6 +73,8 @@ class Corpus {
   explicit Corpus(std::string folder) : folder_(std::move(folder)) {}
 
   std::string Path(const std::string& name) const { return (std::filesystem::path(folder_) / name).string(); }
+  [[nodiscard]] absl::Status Save(const std::string& path, const scenarios::SeedFile& file) const;
+  [[nodiscard]] absl::Status CopyIfPresent(const std::string& from, const std::string& to) const;
   absl::Status See(const std::string& cause, const std::string& line) const;
   absl::Status PointLatestAt(const std::string& cause) const;
 

@@ -158,7 +158,11 @@ class Piece {
     results_.Add(target.protocol, report);
     results_.AddToTarget(target.name(), target.experiment.scenario.plan.violates, report);
     results_.repeated += plan_.IsRepeated(run);
-    return absl::OkStatus();
+    TargetTotals& totals = results_.demands[target.name()];
+    totals.Add(run, report);
+    if (!totals.first_undecided.contains(run)) return absl::OkStatus();
+    const absl::StatusOr<scenarios::SeedFile> undecided = AsFound(target, report);
+    return undecided.ok() ? corpus_.KeepUndecided(plan_.Name(), run, *undecided) : undecided.status();
   }
 
   [[nodiscard]] ShrinkOptions OptionsOfShrinking() const {

@@ -27,6 +27,8 @@ struct FuzzTarget {
   std::string scenario;  // as given
   std::string protocol;
   Experiment experiment;
+  // The arguments with which `run` finds it. An empty protocol is the scenario's own.
+  std::string typed_scenario{}, typed_protocol{};
 
   std::string name() const { return scenario + " " + protocol; }
 };

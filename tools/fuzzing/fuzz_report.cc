@@ -189,6 +189,54 @@ void WriteReasons(FieldWriter& out, std::string_view key, const std::map<std::st
   out.EndArray();
 }
 
+void WriteUndecided(FieldWriter& out, const DemandTotals& totals) {
+  out.Whole("undecided", SumOf(totals, &TargetTotals::undecided));
+  out.Key("first_undecided");
+  out.BeginArray();
+  for (const auto& [target, total] : totals) {
+    for (const auto& [run, first] : total.first_undecided) {
+      out.BeginObject();
+      out.Whole("run", run);
+      out.Whole("seed", first.seed);
+      out.Text("target", target);
+      out.Text("reason", first.reason);
+      out.EndObject();
+    }
+  }
+  out.EndArray();
+}
+
+void WriteDemands(FieldWriter& out, const FuzzResults& results) {
+  const DemandTotals& totals = results.demands;
+  std::vector<CampaignDoubt> unmet = JudgeCampaign(totals, results.max_undecided).doubts;
+  std::erase_if(unmet, [](const CampaignDoubt& doubt) { return doubt.kind != CampaignDoubt::Kind::kUnmet; });
+  std::vector<std::string> useless, failed;
+  for (const auto& [kind, target, demand] : unmet) {
+    if (demand.kind == sim::Demand::Kind::kStoredSpan) useless.push_back(target);
+    if (demand.kind == sim::Demand::Kind::kOperation) failed.push_back(demand.subject + " of " + target);
+  }
+  const auto write_count = [&](std::string_view key, std::uint64_t count) {
+    if (count > 0) out.Whole(key, count);
+  };
+  if (!useless.empty()) WriteNames(out, "lost_every_span", useless);
+  write_count("decided_too_early", results.decided_too_early);
+  write_count("untested", SumOf(totals, &TargetTotals::untested));
+  if (!failed.empty()) WriteNames(out, "failed_operations", failed);
+  if (SumOf(totals, &TargetTotals::undecided) > 0) WriteUndecided(out, totals);
+  write_count("lossless_phases", SumOf(totals, &TargetTotals::lossless));
+  if (unmet.empty()) return;
+  out.Key("unmet");
+  out.BeginArray();
+  for (const auto& [kind, target, demand] : unmet) {
+    out.BeginObject();
+    out.Text("target", target);
+    out.Text("kind", NameOf(demand.kind));
+    out.Text("subject", demand.subject);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
 }  // namespace
 
 std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, const std::string& folder,
@@ -216,19 +264,17 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
               : "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.shrunk.last.events) + "\n");
 }
 
-int CodeOf(const FuzzResults& results) {
-  return !results.findings.empty() || results.missed > 0 ? kUnexpected : CodeWithoutViolations(results);
-}
+int CodeOf(const FuzzResults& results) { return JudgeCampaign(results.demands, results.max_undecided).exit_code; }
 
 int CodeWithoutViolations(const FuzzResults& results) {
-  if (!results.operations.NeverSucceeded().empty()) return kInconclusive;
-  // As in `run`, an inconclusive run is not a success. Runs that need not make progress count as expected.
-  std::uint64_t told = results.as_expected + results.violated + results.missed;
-  for (const auto& [target, runs] : results.untested) told += results.tested.contains(target) ? runs : 0;
-  return results.runs == 0 || told < results.runs || !results.UselessTargets().empty() ? kInconclusive : kAsExpected;
+  return JudgeCampaign(results.demands, results.max_undecided).code_without_failures;
 }
 
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose) {
+  return FuzzText(results, style, verbose, nullptr);
+}
+
+std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose, const RepeatCommand& repeat) {
   std::string text = "fuzz          " + Grouped(results.runs) + " runs  " + Grouped(results.as_expected) +
                      " as expected  " + Grouped(results.violated) + " violated  " + Grouped(results.inconclusive) +
                      " inconclusive  " + (results.spans.lost > 0 ? BriefLossText(results.spans) + "  " : "") +
@@ -236,20 +282,9 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   if (results.missed > 0)
     text += "  " + style.Bad("missed") + "      " + Grouped(results.missed) +
             " runs without the violation that their scenario expects\n";
-  for (const std::string& target : results.UselessTargets()) {
-    text += "  " + style.Doubtful("no evidence") + " " + scenarios::Printable(target) +
-            " lost spans and stored none, in each run that passed\n";
-  }
-  for (const auto& [target, runs] : results.untested) {
-    text += "  untested    " + Count(runs, "run") + " of " + scenarios::Printable(target) +
-            ": the faults tested no promise" +
-            (results.tested.contains(target) ? "\n" : style.Doubtful(", nor did they in any other run") + "\n");
-  }
+  text += TotalsText(results.demands, repeat);
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
-  for (const std::string& name : results.operations.NeverSucceeded())
-    text += "  " + style.Doubtful("no evidence") + " the operation " + scenarios::Printable(name) +
-            " succeeded in no run\n";
   for (const auto& [reason, runs] : results.unsupported)
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
   text += AssertionLines(results.assertions) + SpanLines(results.spans, nullptr);
@@ -270,7 +305,8 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   for (const auto& [kind, runs] : results.further) {
     text += "              and " + Grouped(runs) + " more of " + kind.second + " by " + kind.first + "\n";
   }
-  return text + "  digest      " + core::ToHex(results.digests) + " of all runs, in any order\n";
+  return text + "  digest      " + core::ToHex(results.digests) + " of all runs, in any order\n" +
+         DoubtsText(results.demands, results.max_undecided, true, style);
 }
 
 std::string FuzzJson(const FuzzResults& results) {
@@ -297,11 +333,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
     WriteNames(out, "untried_faults", untried->faults);
     WriteNames(out, "untried_settings", untried->settings);
   }
-  if (const auto useless = results.UselessTargets(); !useless.empty()) WriteNames(out, "lost_every_span", useless);
-  if (results.decided_too_early > 0) out.Whole("decided_too_early", results.decided_too_early);
-  if (!results.untested.empty()) out.Whole("untested", results.UntestedRuns());
-  if (const auto failed = results.operations.NeverSucceeded(); !failed.empty())
-    WriteNames(out, "failed_operations", failed);
+  WriteDemands(out, results);
   out.EndObject();
   return out.Take() + "\n";
 }

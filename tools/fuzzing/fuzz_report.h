@@ -7,6 +7,7 @@
 
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/untried.h"
+#include "tools/views/campaign_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 
@@ -16,7 +17,7 @@ namespace tools {
 std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, const std::string& folder,
                           const Style& style);
 
-// The exit code of a campaign with these results.
+// The exit code of a campaign with these results; see campaign_verdict.h.
 int CodeOf(const FuzzResults& results);
 // Likewise, but neither a violation nor a missing expected violation counts as a failure.
 int CodeWithoutViolations(const FuzzResults& results);
@@ -24,6 +25,7 @@ int CodeWithoutViolations(const FuzzResults& results);
 // The full report: runs, checks and faults. `verbose` adds the coverage, each cell that was not reached, and the chance
 // that another run covers something new.
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose);
+std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose, const RepeatCommand& repeat);
 std::string FuzzJson(const FuzzResults& results);
 // `more` writes further fields of the object.
 std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldWriter&)>& more);

@@ -8,7 +8,7 @@
 #include "scenarios/format/text.h"
 #include "sim/programs/report.h"
 #include "tools/fuzzing/fuzz.pb.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/fuzzing/stored_totals.h"
 
 namespace tools {
 namespace {
@@ -16,8 +16,6 @@ namespace {
 using Proto = faultline::tools::FuzzResults;
 
 constexpr std::uint32_t kFormat = 1;
-// A file lists each operation among the kinds of fault, with this prefix. Its windows and effects count runs.
-constexpr std::string_view kBeforeOperation = "operation ";
 
 core::Fingerprint Sum(const core::Fingerprint& a, const core::Fingerprint& b) {
   return {a.high + b.high, a.low + b.low};
@@ -85,16 +83,8 @@ void PrintTargets(const FuzzResults& results, Proto& proto) {
     added.set_runs(canary.runs);
     added.set_found(canary.found);
   }
-  const auto write = [](const std::map<std::string, std::uint64_t>& by_target, auto& cells) {
-    for (const auto& [target, runs] : by_target) {
-      auto& added = *cells.Add();
-      added.set_name(target);
-      added.set_runs(runs);
-    }
-  };
-  write(results.lost_all, *proto.mutable_lost_all());
-  write(results.untested, *proto.mutable_untested());
-  write(results.tested, *proto.mutable_tested());
+  StoreTotals(results.demands, proto);
+  proto.set_max_undecided(results.max_undecided.parts_per_billion);
 }
 
 void PrintAssertions(const sim::AssertionCounts& counts, Proto& proto) {
@@ -135,9 +125,6 @@ void ParseTargets(const Proto& proto, FuzzResults& results) {
     for (const auto& trait : one.trait()) traits.with[trait.name()] = trait.runs();
   }
   for (const auto& one : proto.canary()) results.canaries[{one.target(), one.monitor()}] = {one.runs(), one.found()};
-  for (const auto& one : proto.lost_all()) results.lost_all[one.name()] = one.runs();
-  for (const auto& one : proto.untested()) results.untested[one.name()] = one.runs();
-  for (const auto& one : proto.tested()) results.tested[one.name()] = one.runs();
 }
 
 }  // namespace
@@ -181,32 +168,11 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
 
 void FuzzResults::AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report) {
   if (report.violation && !report.as_expected) traits[{target, report.violation->monitor}].Add(report);
-  if (report.outcome == sim::Outcome::kHolds) {
-    traits[{target, ""}].Add(report);
-    if (LostAllItKept(report)) ++lost_all[target];
-  }
-  if (IsUntested(report)) ++untested[target];
-  if (IsTested(report)) ++tested[target];
-  operations.Add(target, report);
+  if (report.outcome == sim::Outcome::kHolds) traits[{target, ""}].Add(report);
   if (expected.empty()) return;
   Canary& canary = canaries[{target, expected}];
   ++canary.runs;
   canary.found += report.violation && report.as_expected;
-}
-
-std::vector<std::string> FuzzResults::UselessTargets() const {
-  std::vector<std::string> useless;
-  for (const auto& [target, lossy] : lost_all) {
-    const auto passed = traits.find({target, ""});
-    if (lossy > 1 && passed != traits.end() && passed->second.runs == lossy) useless.push_back(target);
-  }
-  return useless;
-}
-
-std::uint64_t FuzzResults::UntestedRuns() const {
-  std::uint64_t sum = 0;
-  for (const auto& [target, its_runs] : untested) sum += its_runs;
-  return sum;
 }
 
 std::vector<std::uint64_t> FuzzResults::Shrunk(const Kind& kind) const {
@@ -268,12 +234,6 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_fault(name);
     added.set_windows(total.windows);
     added.set_effects(total.effects);
-  }
-  for (const auto& [name, runs] : results.operations.runs) {
-    auto& added = *proto.add_struck();
-    added.set_fault(std::string(kBeforeOperation) + name);
-    added.set_windows(runs.tried);
-    added.set_effects(runs.succeeded);
   }
   for (const auto& [name, runs] : results.cells) {
     auto& added = *proto.add_cell();
@@ -352,11 +312,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& one : proto.judged())
     results.judged[one.monitor()] = {one.times(), one.violated(), one.inconclusive()};
   for (const auto& one : proto.struck()) {
-    if (one.fault().starts_with(kBeforeOperation)) {
-      results.operations.runs[one.fault().substr(kBeforeOperation.size())] = {one.windows(), one.effects()};
-    } else {
-      results.struck[one.fault()] = {one.windows(), one.effects()};
-    }
+    if (!one.fault().starts_with(kBeforeOperation)) results.struck[one.fault()] = {one.windows(), one.effects()};
   }
   for (const auto& one : proto.cell()) results.cells[one.name()] = one.runs();
   for (const auto& one : proto.drawn()) {
@@ -378,6 +334,10 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& one : proto.assertion())
     results.assertions[{one.kind(), one.name()}] = {one.held(), one.failed(), one.runs()};
   ParseTargets(proto, results);
+  absl::StatusOr<DemandTotals> demands = ReadTotals(proto);
+  if (!demands.ok()) return absl::InvalidArgumentError(where.Error("totals", std::string(demands.status().message())));
+  results.demands = *std::move(demands);
+  results.max_undecided = {proto.max_undecided()};
   results.spans = ParseSpans(proto.spans());
   return results;
 }
@@ -433,12 +393,10 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
     FuzzResults::Canary& sum = joined.canaries[kind];
     sum = {sum.runs + canary.runs, sum.found + canary.found};
   }
-  for (const auto& [target, runs] : b.lost_all) joined.lost_all[target] += runs;
-  for (const auto& [target, runs] : b.untested) joined.untested[target] += runs;
-  for (const auto& [target, runs] : b.tested) joined.tested[target] += runs;
+  for (const auto& [target, total] : b.demands) joined.demands[target].Join(total);
+  joined.max_undecided = {std::min(a.max_undecided.parts_per_billion, b.max_undecided.parts_per_billion)};
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
-  joined.operations.Join(b.operations);
   KeepFirstOfEachKind(joined);
   return joined;
 }

@@ -14,8 +14,8 @@
 #include "sim/report.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/fuzzing/traits.h"
-#include "tools/tallies/operation_totals.h"
 #include "tools/tallies/span_totals.h"
+#include "tools/verdicts/demand_totals.h"
 
 namespace tools {
 
@@ -80,20 +80,14 @@ struct FuzzResults {
   std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
   sim::AssertionCounts assertions{};
   SpanTotals spans{};
-  std::uint64_t skipped = 0;                        // seeds, which are not among `runs`; see repeat_rates.h
-  std::map<std::string, std::uint64_t> lost_all{};  // by target: the runs that passed, but lost spans and stored none
-  std::uint64_t decided_too_early = 0;              // traces
-  // By target: the runs that are inconclusive only because their faults tested no promise, and those that tested one.
-  std::map<std::string, std::uint64_t> untested{}, tested{};
-  OperationTotals operations{};
+  std::uint64_t skipped = 0;            // seeds, which are not among `runs`; see repeat_rates.h
+  std::uint64_t decided_too_early = 0;  // traces
+  DemandTotals demands{};
+  sim::Ratio max_undecided{};  // of each target's runs
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.
   void AddToTarget(const std::string& target, const std::string& expected, const sim::Report& report);
-  // The targets that passed several runs, and stored no span in any. Faults may destroy the few spans of one run, but
-  // such a target has shown nothing.
-  [[nodiscard]] std::vector<std::string> UselessTargets() const;
-  [[nodiscard]] std::uint64_t UntestedRuns() const;
   // The numbers of the shrunk runs of a kind, in ascending order.
   std::vector<std::uint64_t> Shrunk(const Kind& kind) const;
   // Whether a violation after all of `findings` is shrunk, and not only counted.

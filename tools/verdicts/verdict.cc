@@ -152,6 +152,12 @@ bool IsTested(const sim::Report& report) {
   return report.promises || std::ranges::any_of(report.faults, has_struck);
 }
 
+bool LacksEffect(const sim::Report& report) {
+  return std::ranges::any_of(report.demands, [](const sim::Demand& demand) {
+    return demand.kind == sim::Demand::Kind::kFaultEffect && demand.subject.empty() && demand.met == 0;
+  });
+}
+
 std::string Unfinished(const sim::Report& report) {
   const auto first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::unfinished);
   if (report.as_expected || first == report.shortfalls.end()) return "";

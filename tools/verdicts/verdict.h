@@ -62,5 +62,7 @@ void ExcuseService(const std::string& why, sim::Report& report);
 // The run is inconclusive only because its faults tested nothing. That fails many runs only if none is tested.
 bool IsUntested(const sim::Report& report);
 bool IsTested(const sim::Report& report);
+// The run needed an effect of some fault, and had none.
+bool LacksEffect(const sim::Report& report);
 
 }  // namespace tools

@@ -231,6 +231,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.programs) WritePrograms(*report.programs, out);
   if (report.spans && !report.tiers) WriteTraceFates(report.spans->fates, out);
   if (report.promises) Write(*report.promises, out);
+  if (report.needed_lossless_phase) out.Flag("lossless_phase", true);
   out.EndObject();
   return out.Take();
 }

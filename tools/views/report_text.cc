@@ -303,10 +303,13 @@ std::string VerdictLine(const sim::Plan& plan, const sim::Report& report, const 
 }
 
 std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
+  const std::uint64_t untested = SumOf(summary.demands, &TargetTotals::untested);
+  const std::uint64_t lossless = SumOf(summary.demands, &TargetTotals::lossless);
   return Padded(plan.name, kNameWidth) + Count(summary.runs, "run") + "  " + Grouped(summary.as_expected) +
          " as expected  " + Grouped(summary.violated) + " violated  " + Grouped(summary.inconclusive) +
          " inconclusive  " + (summary.excused > 0 ? Grouped(summary.excused) + " excused  " : "") +
-         (summary.untested > 0 ? Grouped(summary.untested) + " untested  " : "") +
+         (untested > 0 ? Grouped(untested) + " untested  " : "") +
+         (lossless > 0 ? Grouped(lossless) + " stalled under loss  " : "") +
          (summary.spans.lost > 0 ? BriefLossText(summary.spans) + "  " : "") + Count(summary.events, "event") + "\n";
 }
 
@@ -325,6 +328,8 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
                                       : "none of them by " + promises->unused + "\n");
   }
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
+  if (report.needed_lossless_phase)
+    text += Label("stalled") + "work was pending after the storm, so the links stopped losing packets\n";
   if (report.behind) {
     text += Label("behind") + NameOfNode(report.node_names, core::Number(report.behind->node)) +
             " ran behind the others for " + Seconds(report.behind->length) + " from " + Seconds(report.behind->from) +
