@@ -546,6 +546,7 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
   LoadedScenario loaded;
   for (const auto& variant : proto.variants()) loaded.variants.push_back(variant.name());
   wrong.push_back(ChooseVariant(origin.variant, proto, where));
+  loaded.has_own_swarm = proto.has_swarm() && !proto.swarm().explore();
   for (const std::string& assignment : sets) wrong.push_back(Set(assignment, proto, where));
   wrong.push_back(ResolveInto(std::move(proto), std::move(where), origin, "", loaded));
   if (std::all_of(wrong.begin(), wrong.end(), [](const absl::Status& status) { return status.ok(); })) return loaded;

@@ -106,6 +106,7 @@ struct LoadedScenario {
   std::uint32_t settle_timeouts = 0;
   std::vector<std::string> variants{};  // the names of the variants in the text; removed from `proto`
   std::vector<std::string> copied{};    // the files of programs whose contents were copied into `proto`
+  bool has_own_swarm = false;           // the text has a `swarm` block without `explore`
 };
 
 // Adds the errors that only the registries can find. Called only for a scenario that already has other errors.

@@ -47,6 +47,16 @@ Scenario WithTiersByChance(Scenario base, std::uint64_t seed, const SwarmProtoco
   return base;
 }
 
+// The time by which the fault's first window has ended, as far as the scenario tells. A trigger may fire at any time.
+Duration EndOfFirstWindow(const faultline::scenarios::Fault& fault) {
+  const auto longest = [](const std::string& shape, Duration otherwise) {
+    const absl::StatusOr<sim::Latency> latency = ParseLatency(shape);
+    if (!latency.ok()) return otherwise;
+    return std::min<Duration>(latency->mean > 0s ? latency->mean : latency->max, 24h);
+  };
+  return core::ParseDuration(fault.at()).value_or(longest(fault.every(), 0s)) + longest(fault.lasts(), 1s);
+}
+
 // A typical value of a given latency; 0 if none is given. The limit keeps the times that derive from it valid.
 Duration TypicalOf(const std::string& text) {
   if (text.empty()) return {};
@@ -108,7 +118,7 @@ class Swarm {
   void DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
   void DrawDelaysWithin(faultline::scenarios::Cluster& cluster, Duration most);
   void DrawConfiguration(faultline::scenarios::Cluster& cluster);
-  [[nodiscard]] bool MeetsNeeds() const;
+  [[nodiscard]] bool MeetsNeeds(const std::vector<core::Parameter>& config) const;
   std::uint32_t ClocksAreOff() const;
   void DrawNetwork(faultline::scenarios::Link& link, std::int64_t speedup);
   void DrawRegions(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
@@ -190,7 +200,12 @@ std::uint32_t Swarm::ClocksAreOff() const {
   return drift.ok() ? (*drift + kPerMillion - 1) / kPerMillion : 0;
 }
 
-bool Swarm::MeetsNeeds() const {
+bool Swarm::MeetsNeeds(const std::vector<core::Parameter>& config) const {
+  const auto removes = [](const auto& fault) { return fault.kind() == "remove_member"; };
+  if (protocol_.can_remove && std::ranges::any_of(given_.faults(), removes) &&
+      !protocol_.can_remove(scenario_.cluster().nodes(), config))
+    return false;
+  if (needs_.request > core::ParseDuration(given_.workload().timeout()).value_or(Duration::max())) return false;
   return (!scenario_.swarm().tiers() || needs_.room >= kRoomForTiers) &&
          (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
          (!needs_.clients || *needs_.clients >= given_.workload().clients());
@@ -227,7 +242,7 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
     const bool valid = is_valid(config);
     if (!valid) config = given;  // the scenario was validated with the defaults
     if (protocol_.needs) needs_ = protocol_.needs(config);
-    if (valid && MeetsNeeds()) break;
+    if (valid && MeetsNeeds(config)) break;
   }
   if (protocol_.recovery_timeout) timeout_ = protocol_.recovery_timeout(cluster.nodes(), config);
   // A recovery timeout may span many rounds, as in gossip. Faults should recur within fewer.
@@ -349,9 +364,17 @@ void Swarm::DrawStorm() {
   };
   if (std::ranges::any_of(given_.faults(), is_later) || core::ParseDuration(run.warm_up()).value_or(0s) >= drawn)
     drawn = kDefaultStorm;
+  const Duration usual_warm_up = std::min(timeout_, drawn / 10);
+  Duration typed_end{};  // exploring cuts no typed fault short
+  for (const auto& fault : given_.faults()) {
+    const Duration start = fault.at().empty() ? core::ParseDuration(run.warm_up()).value_or(usual_warm_up) : 0s;
+    if (given_.swarm().explore()) typed_end = std::max(typed_end, start + EndOfFirstWindow(fault));
+  }
+  drawn = std::max(drawn, std::min(typed_end, kDefaultStorm));
   if (run.duration().empty()) run.set_duration(core::FormatDuration(drawn));
   storm_ = std::max<Duration>(core::ParseDuration(run.duration()).value_or(drawn), 1ms);
-  const Duration warm_up = features_.Has(SwarmFeature::kCalmStart) ? storm_ / 2 : std::min(timeout_, storm_ / 10);
+  Duration warm_up = features_.Has(SwarmFeature::kCalmStart) ? storm_ / 2 : std::min(timeout_, storm_ / 10);
+  if (typed_end > 0s) warm_up = std::min(warm_up, std::max(storm_ - typed_end, 0ns) + usual_warm_up);
   if (run.warm_up().empty()) run.set_warm_up(core::FormatDuration(warm_up));
 }
 
@@ -444,7 +467,7 @@ void Swarm::DrawExporter(Stream& draw, Duration schedule, Duration timeout, faul
   exporter.set_initial_backoff(core::FormatDuration(backoff));
   exporter.set_max_backoff(core::FormatDuration(4 * backoff));
   // A limit on losses is a claim about the given exporter, which a tiny queue would refute.
-  const bool may_drop = !given_.traces().has_exporter() || given_.expect().max_dropped().empty();
+  const bool may_drop = given_.expect().max_dropped().empty();
   if (draw.Chance(25) && may_drop) exporter.set_max_queue(static_cast<std::uint32_t>(draw.Magnitude(16, 256)));
   exporter.MergeFrom(given);
 }
@@ -481,8 +504,12 @@ void Swarm::DrawRun() {
     run.mutable_quiet()->set_lasts(RangeText(quiet_lasts / 4, quiet_lasts));
     run.mutable_quiet()->MergeFrom(given_.run().quiet());
   }
-  // The timeouts and the load of an explored scenario were not drawn to suit that time, so it keeps its default.
+  // The timeouts and the load of an explored scenario were not drawn to suit that time, so it keeps its default. A
+  // typed time was chosen for the typed faults alone.
   if (run.settle().empty() && !given_.swarm().explore()) run.set_settle(std::to_string(timeouts) + " timeouts");
+  const bool is_fixed =
+      !run.settle().empty() && run.settle() != kSettleUntilDone && !run.settle().starts_with(kSettleAtLeast);
+  if (given_.swarm().explore() && is_fixed) run.set_settle(std::string(kSettleAtLeast) + run.settle());
   if (run.core().empty()) run.set_core(quorum ? "quorum" : "all");
   if (run.order().empty() && order == 2) run.set_order("random");
   if (run.order().empty() && order == 3) run.set_order("pct " + std::to_string(depth));

@@ -5,6 +5,7 @@
 #include <string>
 
 #include "scenarios/swarm/swarm_tier_faults.h"
+#include "sim/fault.h"
 
 namespace scenarios {
 namespace swarm_open_tiers {
@@ -24,7 +25,8 @@ class Drawer {
     if (tier.has_batch()) DrawBatch(*tier.mutable_batch());
     if (tier.has_groupbytrace() && Loses() && tier.groupbytrace().num_traces() == 0)
       tier.mutable_groupbytrace()->set_num_traces(Size(2, 32));
-    if (tier.has_tail_sampling()) DrawSampler(*tier.mutable_tail_sampling());
+    if (tier.has_tail_sampling()) DrawSampler(*tier.mutable_tail_sampling(), !SamplesByContent(tier));
+    if (tier.has_assemble()) tier.mutable_assemble()->set_late_spans(true);  // a drawn fault may delay any span
     if (tier.exporters().empty() && !tier.has_store()) tier.add_exporters();
     for (Tier::Exporter& exporter : *tier.mutable_exporters()) {
       if (exporter.has_protocol()) continue;  // a block of the outer level would turn that level on
@@ -58,11 +60,8 @@ class Drawer {
   }
 
   // A sampler that forgets a decision may contradict it, unless it reads only the trace's id.
-  void DrawSampler(Tier::TailSampling& sampling) {
+  void DrawSampler(Tier::TailSampling& sampling, bool by_id) {
     if (Loses() && sampling.decision_wait().empty()) sampling.set_decision_wait(draw_.Chance(50) ? "1s" : "3s");
-    const auto reads_id = [](const Tier::Policy& policy) { return policy.type() == "probabilistic"; };
-    const bool by_id = sampling.policies().latency().empty() && sampling.policies().status_code().empty() &&
-                       std::ranges::all_of(sampling.policy(), reads_id);
     if (Loses() && by_id && sampling.num_traces() == 0 && !sampling.block_on_overflow())
       sampling.set_num_traces(Size(2, 50));
   }
@@ -92,6 +91,13 @@ class Drawer {
 }  // namespace
 }  // namespace swarm_open_tiers
 
+bool SamplesByContent(const faultline::scenarios::Tier& tier) {
+  const auto reads_id = [](const auto& policy) { return policy.type() == "probabilistic"; };
+  const auto& sampling = tier.tail_sampling();
+  return !sampling.policies().latency().empty() || !sampling.policies().status_code().empty() ||
+         !std::ranges::all_of(sampling.policy(), reads_id);
+}
+
 void DrawOpenTierSettings(Stream draw, faultline::scenarios::Scenario& scenario) {
   auto& tiers = *scenario.mutable_traces()->mutable_tiers();
   const bool promises =
@@ -99,6 +105,11 @@ void DrawOpenTierSettings(Stream draw, faultline::scenarios::Scenario& scenario)
   const auto decides = [](const auto& tier) { return tier.has_tail_sampling() || tier.has_assemble(); };
   swarm_open_tiers::Drawer drawer(draw, !promises, std::ranges::any_of(tiers, decides));
   for (auto& tier : tiers) drawer.Draw(tier);
+  if (std::ranges::any_of(tiers, [](const auto& tier) { return tier.durable() && tier.disk_faults(); })) {
+    for (const sim::FaultKind* kind : sim::FaultKinds()) {
+      if (kind->traits.loses_synced_data()) scenario.mutable_swarm()->add_without(std::string(kind->name));
+    }
+  }
   if (draw.Chance(50)) DrawTierFaults(draw, {.faults = TierFaults::kAny, .durable = promises}, scenario);
   if (scenario.run().core().empty())
     scenario.mutable_run()->set_core("all");  // a few consumers may all wait for a silent node

@@ -10,4 +10,7 @@ namespace scenarios {
 // Also adds faults for the tiers. It draws no setting that loses spans if the scenario promises to deliver them.
 void DrawOpenTierSettings(Stream draw, faultline::scenarios::Scenario& scenario);
 
+// Whether the tier has a tail sampler with a policy that reads more than the trace's id.
+bool SamplesByContent(const faultline::scenarios::Tier& tier);
+
 }  // namespace scenarios

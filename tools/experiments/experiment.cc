@@ -19,6 +19,7 @@
 #include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
 #include "tools/experiments/caveats.h"
+#include "tools/experiments/exploring.h"
 #include "tools/experiments/hints.h"
 #include "tools/experiments/names.h"
 #include "tools/experiments/notes.h"
@@ -183,9 +184,19 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedSeed seed) {
 
 namespace {
 
-absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t seed, bool is_compared) {
+// The experiment with another form of its scenario.
+Experiment WithScenario(const Experiment& experiment, scenarios::LoadedScenario scenario) {
+  std::vector<tracing::RecordedExport> recorded;
+  if (experiment.traffic) recorded = experiment.traffic->recorded;
+  Experiment one = Assemble(std::move(scenario), std::move(recorded), experiment.own_input);
+  one.scenario.plan.typed_faults = static_cast<std::uint32_t>(experiment.scenario.plan.faults.size());
+  one.scenario.plan.needs_effect = experiment.scenario.plan.needs_effect;
+  one.notes = experiment.notes;
+  return one;
+}
+
+absl::StatusOr<scenarios::LoadedScenario> Draw(const Experiment& experiment, std::uint64_t seed, bool is_compared) {
   const scenarios::LoadedScenario& base = experiment.scenario;
-  if (!base.proto.has_swarm()) return experiment;
   scenarios::Scenario open = base.proto;
   if (base.plan.protocol == scenarios::kPlainBackend) {
     open.mutable_cluster()->set_nodes(base.plan.nodes);
@@ -217,12 +228,22 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
     return absl::InternalError("internal error: the swarm drew an invalid scenario for seed " + std::to_string(seed) +
                                ":\n" + std::string(drawn.status().message()));
   }
-  std::vector<tracing::RecordedExport> recorded;
-  if (experiment.traffic) recorded = experiment.traffic->recorded;
-  Experiment one = Assemble(*std::move(drawn), std::move(recorded), experiment.own_input);
-  one.scenario.plan.typed_faults = static_cast<std::uint32_t>(base.plan.faults.size());
-  one.notes = experiment.notes;
-  return one;
+  return drawn;
+}
+
+absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t seed, bool is_compared) {
+  const scenarios::LoadedScenario& base = experiment.scenario;
+  if (!base.proto.has_swarm()) return experiment;
+  const bool explores = base.proto.swarm().explore();
+  if (auto typed = explores && RunsAsTyped(base, seed) ? AsTyped(base) : std::nullopt) {
+    absl::StatusOr<Experiment> one = DrawnFor(WithScenario(experiment, *std::move(typed)), seed, is_compared);
+    if (one.ok()) one->scenario.plan.violates_in_some_run = true;
+    return one;
+  }
+  absl::StatusOr<scenarios::LoadedScenario> drawn = Draw(experiment, seed, is_compared);
+  if (!drawn.ok()) return drawn.status();
+  if (explores) LeaveOutUnreachable(base, *drawn);
+  return WithScenario(experiment, *std::move(drawn));
 }
 
 // The drawn values that a summary reports besides faults: protocol parameters, cluster size and operator workload.

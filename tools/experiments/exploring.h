@@ -1,0 +1,24 @@
+// Exploring: the rules by which `swarm.explore` only adds to what a scenario finds as typed.
+//
+// Of the seeds 1 to 20, the seeds 1 and 11 run the scenario as typed. The others add faults and draw what it leaves
+// open. Drawn faults may make correct code lose spans, so those runs judge a limit on losses only if it is still in
+// reach.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+
+#include "scenarios/format/load.h"
+
+namespace tools {
+
+// Whether an explored scenario runs as typed under this seed.
+bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed);
+
+// The scenario without `explore`. It may still have a swarm of its own. None: it cannot run without the draws.
+std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario& explored);
+
+// Adds to `expect.without` the invariants that correct code may violate under the draws.
+void LeaveOutUnreachable(const scenarios::LoadedScenario& explored, scenarios::LoadedScenario& drawn);
+
+}  // namespace tools
