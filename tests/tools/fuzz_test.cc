@@ -232,16 +232,26 @@ TEST_F(Campaigns, LoseNothingToAKill) {
   EXPECT_EQ(Contents(Path("killed")), Whole());
 }
 
+// Leaves the corpus as a kill after the last run would.
+void MarkAsInterrupted(const std::string& folder) {
+  const Corpus corpus = Corpus::Open(folder).value();
+  auto [name, results] = corpus.AllResults().value().at(0);
+  results.shares.front().unfinished = true;
+  ASSERT_TRUE(corpus.WriteResults(name, results).ok());
+}
+
 TEST_F(Campaigns, ResumeAfterTheLastFinishedRun) {
   EXPECT_LE(Faultline("fuzz volatile_votes sync_off --runs 10 --keep-going --shrink-events 50000 --progress never "
                       "--corpus " +
                       Path("later"))
                 .code,
             kUnexpected);
+  MarkAsInterrupted(Path("later"));
   const harness::Result rest = Fuzz("later");
   EXPECT_THAT(rest.out, HasSubstr("resuming after 10 runs"));
   EXPECT_EQ(Contents(Path("later")), Whole());
-  const harness::Result again = Fuzz("later");  // nothing is left to do
+  const harness::Result again = Fuzz("later");
+  EXPECT_THAT(again.out, testing::Not(HasSubstr("resuming")));
   EXPECT_EQ(again.code, kUnexpected);
   EXPECT_EQ(Contents(Path("later")), Whole());
 }
@@ -254,12 +264,13 @@ TEST_F(Campaigns, StartOverWithADifferentBuild) {
     const std::string command = program + " fuzz volatile_votes --runs 20 --keep-going --shrink-events 1000 --corpus " +
                                 Path("rebuilt") + " >" + said + " 2>&1";
     EXPECT_NE(std::system(command.c_str()), -1);
+    MarkAsInterrupted(Path("rebuilt"));
     return *scenarios::ReadFile(said, 1 << 20);
   };
   run();
   EXPECT_THAT(run(), HasSubstr("resuming after 20 runs"));
   std::ofstream(program, std::ios::app) << "another";
-  EXPECT_THAT(run(), HasSubstr("starting over: another build of the program made the previous 20 runs"));
+  EXPECT_THAT(run(), HasSubstr("starting over: the program has changed since the interrupted campaign made 20 runs"));
   EXPECT_THAT(run(), HasSubstr("resuming after 20 runs"));
 }
 

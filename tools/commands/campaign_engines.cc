@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kSlurm = R"sh(#!/bin/sh
 # Submits @SHARDS@ shards and their merge. Every node must see the program and the current folder.
-# After a failure, run this script again: each shard resumes.
+# After a failure, run this script again: an interrupted shard resumes, and a finished one starts over.
 set -eu
 mkdir -p @FOLDER@/logs@CHOOSE_TIME@
 shards=$(sbatch --parsable --job-name=@NAME@ --array=0-@LAST@ --cpus-per-task=@JOBS@ --requeue@TIME@ \

@@ -21,6 +21,7 @@
 #include "tools/findings/packing.h"
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_report.h"
+#include "tools/fuzzing/read_files.h"
 #include "tools/fuzzing/untried.h"
 #include "tools/pictures/page.h"
 #include "tools/support/build_info.h"
@@ -199,6 +200,7 @@ class FuzzSession {
   void Announce(const FuzzTarget& target, const sim::Report& report, const std::string& file);
   bool Discover(const Discovery& discovery);
   void Leave(const FuzzTarget& target, const sim::Report& report);
+  void Hear(const FuzzTarget& target, const sim::Report& report);
   void Remark(const FuzzTarget& target, const sim::Report& report);
   void Annotate(const Discovery& discovery);
   absl::Status WriteStats();
@@ -215,6 +217,8 @@ class FuzzSession {
   const Style style_;
   Progress progress_;
   FuzzResults results_;
+  ReadFiles read_files_;
+  absl::Status kept_inputs_;
   std::map<std::string, RepeatRates> rates_;
   std::uint64_t runs_before_ = 0;
   std::uint64_t found_ = 0;                 // violations, without the one that is being shrunk
@@ -227,32 +231,36 @@ class FuzzSession {
   std::string of_late_;
 };
 
-// Resumes from the results that this build left in the corpus. Results of another build are discarded, since they prove
-// nothing about the current code.
+// Only an interrupted campaign resumes, and only with the same code. Other results prove nothing about the code of now.
 absl::Status FuzzSession::Resume() {
   absl::StatusOr<FuzzResults> before = corpus_.ReadResults(plan_.Name());
-  if (!before.ok()) return before.status();
-  const std::string program = FingerprintOfBuild(plan_);
-  // A test is typed again after an edit, which may be in any file.
-  if (!before->shares.empty() && !before->shares.front().unfinished &&
-      scenarios::IsLoneTest(plan_.targets.front().experiment.scenario.proto))
-    before = FuzzResults();
-  const bool begun = !before->shares.empty();
-  const std::uint64_t runs_of_it = before->runs;
-  const bool ours = begun && !program.empty() && before->program == program;
-  results_ = ours ? *std::move(before) : Nothing(plan_, Version(), program);
+  const absl::StatusOr<std::string> inputs = corpus_.ReadInputs(plan_.Name());
+  if (!before.ok() || !inputs.ok()) return before.ok() ? inputs.status() : before.status();
+  const std::string program = FingerprintOfBuild(plan_), runs = Count(before->runs, "run");
+  const bool was_interrupted = !before->shares.empty() && before->shares.front().unfinished;
+  const ReadFiles files = ReadFiles::Parse(*inputs);
+  std::string changed = was_interrupted ? files.FirstChanged() : "";
+  if (changed.empty() && (program.empty() || before->program != program)) changed = "the program";
+  const bool resumes = was_interrupted && changed.empty();
+  results_ = resumes ? *std::move(before) : Nothing(plan_, Version(), program);
+  if (resumes) read_files_ = files;
   results_.max_undecided = {options_.max_undecided.value_or(kUsualMaxUndecided)};
   runs_before_ = results_.runs;
   cells_then_ = results_.cells.size();
   found_ = results_.violated;
-  if (options_.output.quiet || !begun) return absl::OkStatus();
-  if (ours) {
-    std::fprintf(stderr, "resuming after %s runs\n", Grouped(runs_before_).c_str());
-  } else {
-    std::fprintf(stderr, "starting over: another build of the program made the previous %s runs\n",
-                 Grouped(runs_of_it).c_str());
+  if (resumes) {
+    std::fprintf(stderr, "resuming after %s of the interrupted campaign\n", runs.c_str());
+  } else if (was_interrupted && !options_.output.quiet) {
+    std::fprintf(stderr, "starting over: %s has changed since the interrupted campaign made %s\n",
+                 scenarios::Printable(changed).c_str(), runs.c_str());
   }
-  return absl::OkStatus();
+  return resumes ? absl::OkStatus() : corpus_.WriteInputs(plan_.Name(), "");
+}
+
+void FuzzSession::Hear(const FuzzTarget& target, const sim::Report& report) {
+  found_ += report.violation && !report.as_expected;
+  if (read_files_.Add(report)) kept_inputs_.Update(corpus_.WriteInputs(plan_.Name(), read_files_.Text()));
+  Remark(target, report);
 }
 
 bool FuzzSession::TimeIsUp() const { return options_.for_ && Clock::now() - began_ >= *options_.for_; }
@@ -313,9 +321,9 @@ void FuzzSession::Announce(const FuzzTarget& target, const sim::Report& report, 
 bool FuzzSession::Discover(const Discovery& discovery) {
   shrinking_.reset();
   progress_.Clear();
-  const bool fresh = causes_.insert(discovery.finding.cause).second;
+  causes_.insert(discovery.finding.cause);
   const bool more = options_.max_causes == 0 || causes_.size() < options_.max_causes;
-  if (options_.output.json || !fresh) return more;
+  if (options_.output.json || !discovery.is_written) return more;
   Print(DiscoveryText(plan_.TargetOf(discovery.finding.run), discovery, corpus_.CauseFolder(discovery.finding.cause),
                       style_) +
         "\n");
@@ -390,10 +398,7 @@ int FuzzSession::Run() {
       [this](const Discovery& found) { return Discover(found); },
       [this](const FuzzTarget& target, const sim::Report& report) { Leave(target, report); },
       [this](const scenarios::SeedFile& smallest) { return PageOfCause(smallest, options_.jobs); },
-      [this](const FuzzTarget& target, const sim::Report& report) {
-        found_ += report.violation && !report.as_expected;
-        Remark(target, report);
-      },
+      std::bind_front(&FuzzSession::Hear, this),
       std::bind_front(&FuzzSession::Announce, this),
       [this](const ShrinkOutcome& so_far) { shrinking_ = so_far.last.events; },
       options_.runs ? nullptr : &rates_};  // with a number of runs, the results must not depend on timing or shards
@@ -406,12 +411,15 @@ int FuzzSession::Run() {
       if (!written.ok()) PrintErrors(written);
       return kNotDeterministic;
     }
-    if (!done.ok()) return PrintErrors(done);
+    if (!done.ok() || !kept_inputs_.ok()) return PrintErrors(done.ok() ? kept_inputs_ : done);
     if (const absl::Status written = WriteStats(); !written.ok()) return PrintErrors(written);
   }
   progress_.Clear();
   results_.shares.front().unfinished = StopRequested();
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
+  if (const absl::Status removed = StopRequested() ? absl::OkStatus() : corpus_.WriteInputs(plan_.Name(), "");
+      !removed.ok())
+    return PrintErrors(removed);
   int at_least = kAsExpected;
   if (options_.packs) at_least = Worse(at_least, PackFindings());
   if (options_.requires_assertions) at_least = Worse(at_least, RequireAssertions(results_.assertions));
@@ -625,9 +633,9 @@ void DescribeFuzz(Command& command) {
   });
   command.SetFooter(
       "Each violation is shrunk and saved in a folder named after the invariant and its cause.\n"
-      "A run depends only on its number. So a campaign resumes if it is restarted with the same arguments and\n"
-      "corpus, unless the program has changed. Shards joined by `faultline merge` equal the unsharded campaign\n"
-      "if none of them stopped at a violation: use --keep-going.\n"
+      "A run depends only on its number. So an interrupted campaign resumes if it is restarted with the same\n"
+      "arguments and corpus, unless its code has changed. Any other starts over. Shards joined by `faultline merge`\n"
+      "equal the unsharded campaign if none of them stopped at a violation: use --keep-going.\n"
       "Exit status: 0 nothing found, 1 violations, 2 too many undecided runs, or something that no run has shown,\n"
       "3 could not run, 4 a repeated run gave another digest.\n"
       "Examples:\n"

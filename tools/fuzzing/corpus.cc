@@ -121,6 +121,12 @@ std::string NameOfRun(const std::string& name, std::uint64_t run) {
   return name.substr(0, name.find('-')) + "-" + std::to_string(run) + ".seed";
 }
 
+// The files that only some findings have. Those of an earlier finding must not stay beside a new one.
+void RemoveFilesOfCause(const std::string& folder) {
+  std::error_code ignored;
+  for (const char* name : {kPageName, kPackOfCause}) fs::remove(folder + name, ignored);
+}
+
 std::string SeenLine(const ShrunkViolation& finding) {
   return finding.target + ", seed " + std::to_string(finding.seed) + "  " + finding.steps + "\n";
 }
@@ -157,20 +163,18 @@ absl::Status Corpus::Keep(const ShrunkViolation& finding, const scenarios::SeedF
                           const std::string& page) const {
   const Lock lock(Path(".lock"));
   const std::string folder = CauseFolder(finding.cause) + "/";
-  if (!Has(finding.cause)) {
-    if (const absl::Status made = MakeFolder(folder); !made.ok()) return made;
-    // smallest.seed is written last: its presence means that the other files are complete.
-    if (const absl::Status written = scenarios::SaveSeedFile(folder + "first.seed", first); !written.ok())
-      return written;
-    if (const absl::Status written = scenarios::WriteFile(folder + "explain.txt", explanation); !written.ok())
-      return written;
-    if (!page.empty()) {
-      if (absl::Status written = scenarios::WriteFile(folder + kPageName, page); !written.ok()) return written;
-    }
-    if (const absl::Status written = scenarios::SaveSeedFile(folder + "smallest.seed", smallest); !written.ok())
-      return written;
-    if (const absl::Status linked = PointLatestAt(finding.cause); !linked.ok()) return linked;
+  if (const absl::Status made = MakeFolder(folder); !made.ok()) return made;
+  RemoveFilesOfCause(folder);
+  // smallest.seed is written last: its presence means that the other files are complete.
+  if (const absl::Status written = scenarios::SaveSeedFile(folder + "first.seed", first); !written.ok()) return written;
+  if (const absl::Status written = scenarios::WriteFile(folder + "explain.txt", explanation); !written.ok())
+    return written;
+  if (!page.empty()) {
+    if (absl::Status written = scenarios::WriteFile(folder + kPageName, page); !written.ok()) return written;
   }
+  if (const absl::Status written = scenarios::SaveSeedFile(folder + "smallest.seed", smallest); !written.ok())
+    return written;
+  if (const absl::Status linked = PointLatestAt(finding.cause); !linked.ok()) return linked;
   return See(finding.cause, SeenLine(finding));
 }
 
@@ -266,6 +270,20 @@ absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> Corpus::AllResu
   return all;
 }
 
+absl::StatusOr<std::string> Corpus::ReadInputs(const std::string& name) const {
+  const std::string path = Path("shards/" + name + ".inputs");
+  return Exists(path) ? scenarios::ReadTextFile(path, kMostResultsBytes) : std::string();
+}
+
+absl::Status Corpus::WriteInputs(const std::string& name, const std::string& text) const {
+  const Lock lock(Path(".lock"));
+  const std::string path = Path("shards/" + name + ".inputs");
+  if (!text.empty()) return scenarios::WriteFile(path, text);
+  std::error_code error;
+  fs::remove(path, error);
+  return error ? Cannot(path, "remove", error.message()) : absl::OkStatus();
+}
+
 absl::Status Corpus::WriteStats(const std::string& json) const {
   const Lock lock(Path(".lock"));
   return scenarios::WriteFile(Path("stats.json"), json);
@@ -275,6 +293,7 @@ absl::Status Corpus::Adopt(const Corpus& other, const ShrunkViolation& finding) 
   const Lock lock(Path(".lock"));
   const std::string from = other.CauseFolder(finding.cause) + "/", to = CauseFolder(finding.cause) + "/";
   if (const absl::Status made = MakeFolder(to); !made.ok()) return made;
+  if (std::error_code ignored; !fs::equivalent(from, to, ignored)) RemoveFilesOfCause(to);
   for (const char* name : {"first.seed", "explain.txt", kPageName, kPackOfCause, "smallest.seed"}) {
     if (name == kPackOfCause && !Exists(from + name)) continue;
     if (name == kPageName && !Exists(from + name)) continue;  // older corpora have none

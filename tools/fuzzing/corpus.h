@@ -4,6 +4,7 @@
 //   latest                          a link to the violation that was found last
 //   stats.json                      progress: the only file that depends on wall-clock time
 //   shards/<campaign>-0-of-1.results
+//   shards/<campaign>-0-of-1.inputs  the files that its programs read, until the campaign has ended
 //   undecided/<campaign>-<run>.seed the first undecided runs of each target
 //   unshrunk/<campaign>-<run>.seed  a violation as found, saved before it is shrunk
 //   violations/<invariant>-<cause>/ first.seed  smallest.seed  explain.txt  seen.txt
@@ -35,8 +36,8 @@ class Corpus {
 
   // "found/violations/vote-once-5f1c0e2a", the folder of a cause.
   std::string CauseFolder(const std::string& cause) const;
-  // Stores a violation as found and as shrunk, with its explanation and page. If the cause is already stored, only
-  // records that it was seen again.
+  // Stores a violation as found and as shrunk, with its explanation and page. It replaces the files of an
+  // earlier campaign, whose code or scenario may have been another.
   absl::Status Keep(const ShrunkViolation& finding, const scenarios::SeedFile& first,
                     const scenarios::SeedFile& smallest, const std::string& explanation,
                     const std::string& page = "") const;
@@ -60,6 +61,10 @@ class Corpus {
   absl::Status WriteResults(const std::string& name, const FuzzResults& results) const;
   // The results of all campaigns, by name.
   absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> AllResults() const;
+
+  // The text of a campaign's ReadFiles. An empty one has no file.
+  [[nodiscard]] absl::StatusOr<std::string> ReadInputs(const std::string& name) const;
+  [[nodiscard]] absl::Status WriteInputs(const std::string& name, const std::string& text) const;
 
   absl::Status WriteStats(const std::string& json) const;
   // Copies a cause from another corpus.

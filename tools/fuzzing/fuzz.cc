@@ -209,13 +209,26 @@ class Piece {
         {run, report.seed, target.name(), report.violation->monitor, cause, Steps(shrunk), SymptomOf(as_found)},
         report,
         shrunk,
-        CauseText(shrunk.last.file, ablation) + RateOfTest(*smallest)};
+        CauseText(shrunk.last.file, ablation) + RateOfTest(*smallest),
+        "",
+        IsNew(cause)};
     const std::string text = ExplainedStory(*told, false, {}) + "matters\n" + discovery.explanation;
-    if (HasSpareRuns(target) && !corpus_.Has(cause)) AddRate(*first, OptionsOfShrinking());
-    const std::string page = callbacks_.draw && !corpus_.Has(cause) ? callbacks_.draw(*smallest) : "";
+    if (!discovery.is_written) return Record(discovery, corpus_.SeeAgain(discovery.finding));
+    if (HasSpareRuns(target)) AddRate(*first, OptionsOfShrinking());
+    const std::string page = callbacks_.draw ? callbacks_.draw(*smallest) : "";
     if (StopRequested()) return absl::CancelledError();
-    if (absl::Status kept = corpus_.Keep(discovery.finding, *first, *smallest, text, page); !kept.ok()) return kept;
-    results_.findings[run] = discovery.finding;
+    return Record(discovery, corpus_.Keep(discovery.finding, *first, *smallest, text, page));
+  }
+
+  // The first run of this campaign with a cause provides the cause's files.
+  [[nodiscard]] bool IsNew(const std::string& cause) const {
+    const auto has_cause = [&cause](const auto& finding) { return finding.second.cause == cause; };
+    return !corpus_.Has(cause) || std::ranges::none_of(results_.findings, has_cause);
+  }
+
+  absl::Status Record(const Discovery& discovery, const absl::Status& stored) {
+    if (!stored.ok()) return stored;
+    results_.findings[discovery.finding.run] = discovery.finding;
     enough_ = !callbacks_.discover(discovery);
     return absl::OkStatus();
   }
@@ -228,10 +241,9 @@ class Piece {
     const ShrunkViolation finding{run, report.seed, target.name(), monitor, cause, "not shrunk", symptom};
     const std::string text =
         "VIOLATED      " + monitor + "\n  " + scenarios::Printable(report.violation->explanation) + "\n";
-    if (absl::Status kept = corpus_.Keep(finding, as_found, as_found, text); !kept.ok()) return kept;
-    results_.findings[run] = finding;
-    enough_ = !callbacks_.discover({finding, report, {}, "", corpus_.SeedPath(plan_.Name(), run)});
-    return absl::OkStatus();
+    const Discovery discovery{finding, report, {}, "", corpus_.SeedPath(plan_.Name(), run), IsNew(cause)};
+    return Record(discovery,
+                  discovery.is_written ? corpus_.Keep(finding, as_found, as_found, text) : corpus_.SeeAgain(finding));
   }
 
   // The error for a seed file that does not reproduce the violation of the run it was made from.

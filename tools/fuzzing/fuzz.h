@@ -58,6 +58,7 @@ struct Discovery {
   ShrinkOutcome shrunk;
   std::string explanation;
   std::string unshrunk{};  // the path of the seed file, if the plan shrinks nothing
+  bool is_written = true;  // false: the cause's folder keeps an earlier run of this campaign
 };
 
 struct FuzzCallbacks {

@@ -42,7 +42,7 @@ std::string RollText(const Roll& roll) {
     lines[gap.first] = ShardWords(roll, gap) + "  missing";
     for (std::uint64_t i = gap.first; few && i <= gap.last; ++i) lines[i] = ShardWords(roll, {i, i}) + "  missing";
   }
-  if (roll.complete()) lines[roll.of] = "the shards are not equally far: resume each with the same --runs";
+  if (roll.complete()) lines[roll.of] = "the shards are not equally far: run each again with the same --runs";
   std::string text;
   for (const auto& [index, line] : lines) text += (text.empty() ? "shards        " : "              ") + line + "\n";
   return text;
