@@ -63,6 +63,22 @@ TEST_F(Services, AMissingSpanNamesItsRequestAndItsLastHolder) {
   EXPECT_THAT(Run(1, "samples_half", "samples_all"), HasSubstr("of a call that was not sampled"));
 }
 
+TEST_F(Services, APairWithoutAnyContextShowsNothing) {
+  load = "workload { urls: 'http://shop:8080/buy' }";  // no marker connects the calls
+  EXPECT_THAT(Run(2, "sends_no_context", ""), ContainsRegex("shop made [0-9]+ calls to stock.*exempt"));
+  Run(0, "sends_no_context", "", "traces { exempt: 'stock' }");
+}
+
+TEST_F(Services, ManyRejectionsWithoutASpanShowNothing) {
+  const std::string longer = "--set run.duration=10s";
+  Run(0, "", "rejects", "", longer);
+  EXPECT_THAT(Run(2, "", "rejects skips", "", longer), ContainsRegex("stock answered .* HTTP 400.*exempt"));
+}
+
+TEST_F(Services, ExploringAllowsTheLossesOfItsOwnKills) {
+  Run(0, "", "", "expect { max_dropped: '0%' }", "--explore --seeds 1..12");
+}
+
 TEST_F(Services, AKillIsCountedAndAGracefulStopMustFlush) {
   EXPECT_THAT(Run(0, "", "", Fault("crash", "stock")), HasSubstr("killed"));
   Run(1, "", "", Fault("crash", "stock") + "expect { max_dropped: '0%' }");

@@ -123,13 +123,17 @@ void CallNext(const string& target, const Context& context) {
   if (arguments[0] != "-") Ask(arguments[0], "8080", Has("tls") ? "\x16\x03\x01\r\n\r\n" : request);
 }
 
-void Handle(const string& head) {
+// Returns whether it accepts the request.
+bool Handle(const string& head) {
   constexpr int kServer = 2, kClient = 3;
   const string target = WordAfter(head, " "), header = WordAfter(head, "traceparent: ");
   Context caller;
   if (!header.empty() && !Has("reads_no_context"))
     caller = {header.substr(3, 32), header.substr(36, 16), header.back() == '1'};
-  if (Has("untraced") || target == "/healthz" || target.starts_with("/static")) return CallNext(target, caller);
+  if (Has("untraced") || target == "/healthz" || target.starts_with("/static")) {
+    CallNext(target, caller);
+    return true;
+  }
   static Context previous;
   static int served = 0;
   const bool is_odd_one = ++served % 3 == 0;
@@ -143,6 +147,7 @@ void Handle(const string& head) {
     if (!Has("leaves_open") || !is_odd_one) End(client, Has("detaches") ? Context{} : parent, kClient, start);
   }
   if (!Has("skips") || !is_odd_one) End(server, caller, kServer, start);
+  return !Has("rejects") || !is_odd_one;
 }
 
 volatile std::sig_atomic_t is_stopping = 0;
@@ -160,8 +165,9 @@ int main(int argc, char** argv) {
   for (long exported = Now(); is_stopping == 0;) {
     if (pollfd wait{listener, POLLIN, 0}; poll(&wait, 1, 250) == 1) {
       const int peer = accept(listener, nullptr, nullptr);
-      if (const string head = ReadHead(peer); !head.empty()) Handle(head);
-      const string answer = "HTTP/1.1 200 OK\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
+      const string head = ReadHead(peer);
+      const string status = head.empty() || Handle(head) ? "200 OK" : "400 Bad Request";
+      const string answer = "HTTP/1.1 " + status + "\r\nContent-Length: 0\r\nConnection: close\r\n\r\n";
       send(peer, answer.data(), answer.size(), MSG_NOSIGNAL);
       close(peer);
     }

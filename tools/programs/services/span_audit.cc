@@ -18,6 +18,8 @@ using sim::programs::CallCounts;
 
 // A machine's clock runs ahead of the engine's within a step.
 constexpr core::Duration kStampTolerance = std::chrono::milliseconds(5);
+// A server's library may reject a few calls by itself. So many with one status and no fault come from a handler.
+constexpr std::size_t kManyRejections = 10;
 
 class Auditor {
  public:
@@ -50,6 +52,8 @@ class Auditor {
     std::stable_partition(audit_.calls.begin(), audit_.calls.end(),
                           [](const CallCounts& row) { return row.from == "client"; });
     if (std::string doubt = WhyNoEvidence(); !doubt.empty()) audit_.doubt = std::move(doubt);
+    if (audit_.doubt.empty()) audit_.doubt = WhyPairIsUnjudged();
+    if (audit_.doubt.empty()) audit_.doubt = WhyRejectionsAreUnjudged();
     return std::move(audit_);
   }
 
@@ -70,11 +74,31 @@ class Auditor {
     const WireCall& call = log_.calls[place];
     CallCounts& row = RowOf(call.from, call.to);
     ++row.calls;
+    if (IsService(call.from) && IsService(call.to)) pairs_of_services_.emplace(row.from, row.to);
+    if (call.answered && !call.was_handled && call.is_sampled && !circumstances_.IsExempt(call)) CountRejection(place);
     ++(circumstances_.IsExempt(call) ? row.exempt
        : call.parent == 0            ? row.without_context
        : !call.is_sampled            ? row.unsampled
        : index_.ChildOf(call)        ? row.judged
                                      : row.*CountOfChildless(place));
+  }
+
+  [[nodiscard]] bool IsService(std::uint32_t node) const {
+    return index_.IsMember(node) && index_.IsTraced(node) && !index_.IsCollector(node);
+  }
+
+  void CountRejection(std::uint32_t place) {
+    const WireCall& call = log_.calls[place];
+    if (call.parent == 0 || !traced_routes_.contains(RouteAt(call))) return;
+    Rejections& rejections = rejections_[{RouteAt(call), call.status}];
+    const auto is_open = [&call](const sim::FaultWindow& window) {
+      return window.begin <= call.answered->time && call.read.time <= window.end;
+    };
+    if (index_.ChildOf(call)) {
+      rejections.has_span = true;
+    } else if (std::ranges::none_of(circumstances_.windows, is_open) && IsViolation(finder_.OfReceiver(place).fate)) {
+      ++rejections.unexplained;
+    }
   }
 
   // W3C Trace Context Level 2, §3.4: a receiver continues the trace, or passes the header on unchanged.
@@ -183,6 +207,34 @@ class Auditor {
     return "no call could be judged: none had a sampled traceparent and a span in its receiver";
   }
 
+  // Without a context in any call, every trace is broken between the two, and no span shows it.
+  [[nodiscard]] std::string WhyPairIsUnjudged() const {
+    for (const CallCounts& row : audit_.calls) {
+      const bool lacks_context = row.without_context > 0 && row.without_context + row.exempt == row.calls;
+      if (!lacks_context || !pairs_of_services_.contains({row.from, row.to})) continue;
+      return absl::StrCat(row.from, " made ", tools::Count(row.without_context, "call"), " to ", row.to,
+                          ", and none had a traceparent, although both export spans; if that is intended, add ",
+                          "traces { exempt: \"", row.to, "\" }, or exempt the paths of those calls");
+    }
+    return "";
+  }
+
+  [[nodiscard]] std::string WhyRejectionsAreUnjudged() const {
+    for (const auto& [answer, rejections] : rejections_) {
+      if (rejections.has_span || rejections.unexplained < kManyRejections) continue;
+      const auto& [program, route] = answer.first;
+      return absl::StrCat(program, " answered ", tools::Count(rejections.unexplained, "sampled call"), " of ", route,
+                          " with ", answer.second, ", and exported no span for any of them; if that is intended, add ",
+                          "traces { exempt: \"", program, route.substr(route.find(' ') + 1), "\" }");
+    }
+    return "";
+  }
+
+  struct Rejections {
+    std::size_t unexplained = 0;  // without a span, and without a fault that excuses it
+    bool has_span = false;
+  };
+
   const TraceIndex& index_;
   const WireLog& log_;
   const Circumstances& circumstances_;
@@ -193,6 +245,8 @@ class Auditor {
   std::set<Route> traced_routes_;
   std::set<Route> sampling_routes_;  // that have made a decision of their own for a call from outside
   std::set<std::string> proxies_;
+  std::set<std::pair<std::string, std::string>> pairs_of_services_;         // the caller and the receiver
+  std::map<std::pair<Route, std::string>, Rejections> rejections_;          // by status
   std::map<Route, std::vector<std::uint32_t>> untraced_;                    // their calls that nothing excuses
   std::map<std::pair<std::uint32_t, std::uint64_t>, std::uint32_t> roots_;  // by origin and start
   std::uint32_t indexed_roots_ = 0;
