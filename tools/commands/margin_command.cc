@@ -24,6 +24,7 @@
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/verdicts/verdict.h"
+#include "tools/views/campaign_text.h"
 #include "tools/views/margin_report.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
@@ -111,6 +112,7 @@ class MarginSession {
   const sim::Plan plan_;
   const std::optional<VariedFault> fault_;
   std::map<std::uint64_t, ValueRuns> tried_;
+  DemandTotals totals_;  // of all values
   MarginSearch search_;
   Progress progress_;
   MarginReport report_;
@@ -191,6 +193,7 @@ absl::StatusOr<ValueRuns> MarginSession::RunAt(std::uint64_t value, std::optiona
       if (!doubt.empty()) ++all.untested;
     }
     AddRun(report, doubt.empty() ? DoubtAbout(report) : doubt, all.findings);
+    totals_[""].Add(report_.runs + all.runs, report);
     all.events += report.events;
     core::Absorb(all.digests, report.digest);
     ShowProgress(value, ++all.runs);
@@ -241,6 +244,7 @@ void MarginSession::Conclude() {
   report_.values = search_.tried();
   report_.margins = search_.Margins();
   NoteWhatRan();
+  for (std::string& unmet : UnmetDemandsText(totals_)) report_.notes.push_back(std::move(unmet));
   if (const Margin* first = FirstBreak())
     report_.replay = CommandLine(AsTried(*first->breaks_at), SeedWords(first->broken.seed));
   if (options_.output.json) return Print(MarginJson(report_) + "\n");

@@ -13,6 +13,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "scenarios/format/text.h"
+#include "tools/views/campaign_text.h"
 #include "tools/views/columns.h"
 #include "tools/views/comparison_report.h"
 #include "tools/views/incident_report.h"
@@ -474,6 +475,8 @@ std::string NotesText(const Comparison& comparison, const Style& style) {
     }
     for (const std::string& doubt : Doubts(comparison, standing))
       text += LabelledNote("inconclusive", style.Doubtful("inconclusive"), name + "  " + scenarios::Printable(doubt));
+    for (const std::string& unmet : UnmetDemandsText(standing.summary.demands))
+      text += LabelledNote("unmet", style.Doubtful("unmet"), name + "  " + scenarios::Printable(unmet));
   }
   return text;
 }
