@@ -157,6 +157,32 @@ RC_GTEST_PROP(Commands, AgreeAboutARunAndReproduceIt, ()) {
   RC_ASSERT(fuzz.code == run.code);
 }
 
+RC_GTEST_PROP(Commands, AgreeAboutACampaign, ()) {
+  TypedScenario scenario = *AnyScenario();
+  scenario.settings.push_back({{"run.max_events=15000"}});
+  const harness::Workspace folder;
+  folder.Write("typed.txtpb", kBaseScenario);
+  const std::string seeds = absl::StrCat(scenario.seed, "..", scenario.seed + 3);
+  const std::string share = *rc::gen::element("0%", "2%", "25%", "50%");
+  const auto code_of = [&](std::vector<std::string> words) {
+    words.insert(words.end(), {folder.Path("typed.txtpb"), "--seeds", seeds, "--jobs", "1", "--max-undecided", share});
+    const harness::Result result = Type(std::move(words), scenario.Sets());
+    RC_LOG() << result.out;
+    return result.code;
+  };
+  const auto fuzz = [&](const std::string& corpus, const std::string& shard) {
+    return code_of({"fuzz", "--keep-going", "--no-shrink", "--corpus", folder.Path(corpus), "--shard", shard});
+  };
+  const int run = code_of({"run"});
+  RC_TAG(run);
+  RC_ASSERT(run <= 2);
+  RC_ASSERT(fuzz("whole", "0/1") == run);
+  RC_ASSERT(std::max(fuzz("a", "0/2"), fuzz("b", "1/2")) <= 2);
+  const harness::Result merge = Type({"merge", folder.Path("merged"), folder.Path("a"), folder.Path("b")});
+  RC_LOG() << merge.out;
+  RC_ASSERT(merge.code == run);
+}
+
 std::map<std::string, std::string> FilesIn(const harness::Workspace& folder) {
   std::map<std::string, std::string> files;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(folder.path())) {

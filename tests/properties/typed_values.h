@@ -180,7 +180,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Exporter.routing_key", 10, "traceID|service"},
     {"Exporter.balancer_name", 8, "round_robin|pick_first"},
 
-    {"Run.settle", 75, "0s|50ms|200ms|1s|2s|5s|20s|1 timeouts|3 timeouts|10 timeouts"},
+    {"Run.settle", 75, "0s|50ms|200ms|1s|2s|5s|20s|1 timeouts|3 timeouts|10 timeouts|at least 1s"},
     {"Run.seed Run.seeds", 5, "0|7"},
     {"Run.core", 30, "all|quorum|quorum"},
     {"Run.max_events", 3, "10|3000"},
@@ -195,6 +195,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Run.max_pending", 3, "5|100000", "bounded-queues"},
     {"Expect.holds", 35, "progress|election-safety|bounded-queues|trace-completeness|end-to-end-delivery"},
     {"Expect.violates", 8, "progress|election-safety|majority-serves"},
+    {"Expect.without", 5, "election-safety|timestamp-causality"},
     {"Expect.pooled", 40, "true"},
     {"Expect.protocols", 10, "raft|gossip"},
     {"Expect.max_clock_skew", 40, "0s|100ms|24h", "timestamp-causality"},
