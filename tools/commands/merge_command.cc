@@ -5,6 +5,7 @@
 #include <ctime>
 #include <filesystem>
 #include <map>
+#include <set>
 
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
@@ -83,10 +84,11 @@ class Merge {
   }
 
   absl::Status Write(const Corpus& out) const {
+    std::set<std::string> causes;  // the first run of each replaces the files of an earlier merge
     for (const auto& [campaign, results] : campaigns_) {
       for (const auto& [run, finding] : results.findings) {
         const Source& source = found_.at({campaign, run});
-        const absl::Status kept = out.Has(finding.cause) ? out.SeeAgain(finding) : out.Adopt(*source.corpus, finding);
+        const absl::Status kept = causes.insert(finding.cause).second ? out.Adopt(*source.corpus, finding) : out.SeeAgain(finding);
         if (!kept.ok()) return kept;
         if (absl::Status copied = out.AdoptSeed(*source.corpus, campaign, run); !copied.ok()) return copied;
       }
