@@ -14,6 +14,7 @@
 #include "scenarios/swarm/swarm_programs.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "scenarios/swarm/swarm_tiers.h"
+#include "sim/fault.h"
 
 namespace scenarios {
 namespace {
@@ -85,6 +86,14 @@ std::optional<Duration> SkewAllowedBy(const Scenario& scenario) {
   return least;
 }
 
+// A fault that moves or stops a clock could exceed any tolerated skew.
+void SpareClocks(Scenario& scenario) {
+  for (const sim::FaultKind* kind : sim::FaultKinds()) {
+    if (kind->traits.moves_clocks || kind->name == "vm_pause")
+      scenario.mutable_swarm()->add_without(std::string(kind->name));
+  }
+}
+
 class Swarm {
  public:
   Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
@@ -96,6 +105,7 @@ class Swarm {
         features_(protocol.is_compared || AsksForTiers(scenario_) ? SwarmFeatures{} : SwarmFeatures::Of(seed)) {}
 
   Scenario Draw() {
+    if (given_.swarm().explore() && SkewAllowedBy(given_)) SpareClocks(scenario_);
     DrawCluster();
     ChooseLoad();
     DrawStorm();
@@ -206,8 +216,8 @@ bool Swarm::MeetsNeeds(const std::vector<core::Parameter>& config) const {
       !protocol_.can_remove(scenario_.cluster().nodes(), config))
     return false;
   if (needs_.request > core::ParseDuration(given_.workload().timeout()).value_or(Duration::max())) return false;
-  return (!scenario_.swarm().tiers() || needs_.room >= kRoomForTiers) &&
-         (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
+  const bool has_tiers = scenario_.swarm().tiers() || (given_.swarm().explore() && AsksForTiers(given_));
+  return (!has_tiers || needs_.room >= kRoomForTiers) && (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
          (!needs_.clients || *needs_.clients >= given_.workload().clients());
 }
 

@@ -75,7 +75,10 @@ std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario
   if (!explored.has_own_swarm && !typed.swarm().tiers()) typed.clear_swarm();
   absl::StatusOr<scenarios::LoadedScenario> resolved = scenarios::Resolve(std::move(typed), {}, explored.origin);
   if (!resolved.ok()) return std::nullopt;
-  resolved->plan.known_gaps = explored.plan.known_gaps;  // a campaign may have added some
+  sim::Plan& plan = resolved->plan;
+  for (const auto& gap : resolved->proto.expect().sooner()) {
+    if (!plan.violates.empty()) plan.known_gaps.push_back({gap.monitor(), gap.reason()});
+  }
   return *std::move(resolved);
 }
 
