@@ -503,7 +503,9 @@ void Swarm::DrawRun() {
   const std::uint64_t order = draw(4);
   const std::uint64_t depth = 2 + draw(4);
   // Each hop may wait for a whole quantum, and the shortest drawn timeout must still allow for five hops.
-  const Duration quantum = std::min(draw.Length(10us, 5ms), Rounded((delay_ + sync_) / 2 + timeout_ / 100));
+  Duration quantum = std::min(draw.Length(10us, 5ms), Rounded((delay_ + sync_) / 2 + timeout_ / 100));
+  if (given_.swarm().explore() && !given_.workload().timeout().empty())  // a typed one allows only for the latency
+    quantum = std::min(quantum, Rounded(delay_ / 2));
   const bool coarse = draw.Chance(50);
   const bool quorum = draw.Chance(80);
   const bool calms_down = draw.Chance(15);
