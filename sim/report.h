@@ -272,7 +272,7 @@ struct Report {
   bool needed_lossless_phase = false;               // its work stalled on links that lose packets; see more_time.h
   bool exhausted_events = false;                    // Plan::max_events cut it short
   std::vector<TypedFaultReport> typed_faults{};     // in the scenario's order; empty for a seed file
-  std::vector<Demand> demands{};                    // with what the run has shown of each
+  std::vector<Demand> demands{};                    // each with the evidence of this run
 };
 
 }  // namespace sim

@@ -1,6 +1,7 @@
 // For each kind of demand: a run that holds stops holding if its evidence is removed, and lists that demand as unmet.
 #include "tools/verdicts/demands.h"
 
+#include <algorithm>
 #include <memory>
 #include <string>
 #include <vector>
@@ -9,6 +10,7 @@
 #include "gtest/gtest.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
+#include "sim/promise_counts.h"
 #include "tools/experiments/experiment.h"
 #include "tools/support/exit_code.h"
 #include "tools/verdicts/campaign_verdict.h"
@@ -87,9 +89,10 @@ TEST_F(Demands, AnEffectOfAFault) {
 
 TEST_F(Demands, APromise) {
   Make("workload {}");
-  report.promises = {.acknowledged = 1, .kept = 1};
+  const auto counts = std::make_shared<sim::PromiseCounts>(sim::PromiseCounts{.acknowledged = 1, .kept = 1});
+  report.promises = counts;
   EXPECT_EQ(VerdictOf(plan, report).exit_code, kAsExpected);
-  report.promises->kept = 0;
+  counts->kept = 0;
   ExpectUnmet(Kind::kPromise, "");
 }
 
@@ -102,9 +105,10 @@ TEST_F(Demands, AnOperation) {
 }
 
 TEST_F(Demands, ATest) {
-  MakeOfPrograms({.subject = sim::programs::kTestOperation, .tried = 1, .shown = 1}, true);
+  const std::string test(sim::programs::kTestOperation);
+  MakeOfPrograms({.subject = test, .tried = 1, .shown = 1}, true);
   report.programs->evidence.clear();
-  ExpectUnmet(Kind::kTest, sim::programs::kTestOperation);
+  ExpectUnmet(Kind::kTest, test);
 }
 
 constexpr sim::Ratio kTwoPercent{20'000'000};

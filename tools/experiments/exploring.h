@@ -1,7 +1,7 @@
-// Exploring: the rules by which `swarm.explore` only adds to what a scenario finds as typed.
+// Exploring: the rules by which `swarm.explore` only adds to the runs of a scenario as typed.
 //
-// Of the seeds 1 to 20, the seeds 1 and 11 run the scenario as typed. The others add faults and draw what it leaves
-// open. Drawn faults may make correct code lose spans, so those runs judge a limit on losses only if it is still in
+// Of the seeds 1 to 20, the seeds 1 and 11 run the scenario as typed. The others add faults and draw its open
+// settings. Drawn faults may make correct code lose spans, so those runs judge a limit on losses only if it is still in
 // reach.
 #pragma once
 

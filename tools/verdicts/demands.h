@@ -1,6 +1,6 @@
 // Demands: all that a plan's runs must show, since a cluster that does nothing keeps every safety invariant.
 //
-// DemandsOf is the one list, and needs no run. evidence.h counts what a run has shown of each demand. A demand that
+// DemandsOf is the one list, and needs no run. evidence.h counts the evidence for each demand. A demand that
 // nobody counts stays unmet, so a forgotten case is inconclusive and never a pass.
 //
 // For example, a scenario with clients and one crash demands of each run that its invariants are checked, that a

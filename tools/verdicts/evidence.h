@@ -1,4 +1,5 @@
-// Evidence: what a run has shown of its plan's demands (demands.h). This file reads counts, and decides nothing.
+// Evidence: how often a run has met each of its plan's demands (demands.h). This file reads counts, and decides
+// nothing.
 #pragma once
 
 #include <string>
