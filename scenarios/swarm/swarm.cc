@@ -86,6 +86,24 @@ std::optional<Duration> SkewAllowedBy(const Scenario& scenario) {
   return least;
 }
 
+// The typical round trip that the typed timeouts of an explored scenario allow. A reply takes up to five round trips,
+// and some of those are slow.
+Duration RoundTripAllowedBy(const Scenario& scenario) {
+  constexpr int kRoundTrips = 10;
+  Duration least = Duration::max();
+  const auto allow = [&](const std::string& timeout) {
+    const Duration typed = core::ParseDuration(timeout).value_or(0s);
+    if (typed > 0s) least = std::min(least, typed / kRoundTrips);
+  };
+  if (!scenario.swarm().explore()) return least;
+  allow(scenario.workload().timeout());
+  allow(scenario.traces().exporter().timeout());
+  for (const auto& tier : scenario.traces().tiers()) {
+    for (const auto& exporter : tier.exporters()) allow(exporter.timeout());
+  }
+  return least;
+}
+
 // A fault that moves or stops a clock could exceed any tolerated skew.
 void SpareClocks(Scenario& scenario) {
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
@@ -169,7 +187,7 @@ void Swarm::DrawCluster() {
   constexpr std::array<std::uint32_t, 6> kBehindTiers{1, 1, 1, 2, 3, 3};
   if (cluster.nodes() == 0 && scenario_.swarm().tiers()) cluster.set_nodes(Of("nodes").OneOf(kBehindTiers));
   if (cluster.nodes() == 0) cluster.set_nodes(features_.Has(SwarmFeature::kFiveNodes) ? 5 : Of("nodes").OneOf(kNodes));
-  DrawDelays(cluster, 1);
+  DrawDelaysWithin(cluster, Duration::max());
   DrawClock(*cluster.mutable_clock());
   cluster.mutable_clock()->MergeFrom(given_.cluster().clock());
   DrawConfiguration(cluster);
@@ -197,6 +215,7 @@ void Swarm::DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t spee
 // Halves the drawn latencies until a round trip takes at most `most`, or they are at their minimum.
 void Swarm::DrawDelaysWithin(faultline::scenarios::Cluster& cluster, Duration most) {
   constexpr std::int64_t kMostSpeedup = 512;
+  most = std::min(most, RoundTripAllowedBy(given_));
   for (std::int64_t speedup = 1; speedup <= kMostSpeedup; speedup *= 2) {
     DrawDelays(cluster, speedup);
     if (round_trip() <= most) return;

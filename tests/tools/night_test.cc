@@ -62,6 +62,24 @@ TEST_F(Night, ALimitOnLossesIsJudgedWhereTheDrawsLeaveItInReach) {
   EXPECT_EQ(judged("traces.exporter.give_up=1m"), 2);
 }
 
+TEST_F(Night, ACrashAtATriggerMayRightlyLoseAnApplicationsSpans) {
+  Write("a.txtpb", R"(traces { generated { services: 3 every: "300ms" } exporter { give_up: "never" } }
+                      run { duration: "10s" } expect { max_dropped: "0%" })");
+  EXPECT_THAT(Exits(0, "fuzz a.txtpb --explore --runs 100"), HasSubstr("expect.max_dropped: not judged"));
+}
+
+TEST_F(Night, LimitsOnServiceAreJudgedAsTyped) {
+  Write("a.txtpb", R"(cluster { protocol: "raft" nodes: 3 } workload { clients: 2 timeout: "100ms" }
+                      faults { kind: "crash" at: "1s" lasts: "1s" targets: "leader" }
+                      run { duration: "4s" serve_within: "2s" } expect { availability: "50%" })");
+  Exits(0, "fuzz a.txtpb --explore --runs 100");
+  Exits(1, "fuzz a.txtpb --explore --runs 10 --no-shrink --set expect.availability=100%");
+}
+
+TEST_F(Night, AScenarioWithoutARunIsNamed) {
+  EXPECT_THAT(Exits(0, "fuzz collectors.txtpb outage.txtpb --runs 1"), HasSubstr("no run, first outage.txtpb"));
+}
+
 TEST_F(Night, AScenarioThatExpectsAViolationMayLieBesideTheOthers) {
   Exits(0, "fuzz collectors.txtpb frozen_lease volatile_votes --explore --runs 30");
   Exits(1, "fuzz collectors.txtpb leader_crash --explore --runs 6 --set expect.violates=vote-once");

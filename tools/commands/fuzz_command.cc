@@ -448,6 +448,13 @@ int FuzzSession::Conclude(int code) {
     Print(FuzzText(results_, style_, options_.output.verbose, repeat));
     if (untried && results_.findings.empty()) Print(UntriedText(*untried, options_.output.verbose));
   }
+  const auto has_no_run = [this](const FuzzTarget& target) { return !results_.demands.contains(target.name()); };
+  const auto first = std::ranges::find_if(plan_.targets, has_no_run);
+  if (first != plan_.targets.end() && code == kAsExpected && plan_.shards == 1 && !options_.scenarios.empty()) {
+    PrintNote(
+        absl::StrCat(Count(static_cast<std::uint64_t>(std::ranges::count_if(plan_.targets, has_no_run)), "target"),
+                     " got no run, first ", first->name(), "; give more runs or time"));
+  }
   if (const absl::Status written = WriteJUnit(""); !written.ok()) return PrintErrors(written);
   if (StopRequested()) {
     std::fprintf(stderr, "interrupted after %s runs; continue with\n  %s\n", Grouped(results_.runs).c_str(),

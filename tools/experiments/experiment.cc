@@ -242,8 +242,10 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
   }
   absl::StatusOr<scenarios::LoadedScenario> drawn = Draw(experiment, seed, is_compared);
   if (!drawn.ok()) return drawn.status();
-  if (explores) LeaveOutUnreachable(base, *drawn);
-  return WithScenario(experiment, *std::move(drawn));
+  const std::vector<sim::Note> lifted = explores ? LeaveOutUnreachable(base, *drawn) : std::vector<sim::Note>{};
+  Experiment one = WithScenario(experiment, *std::move(drawn));
+  one.notes.insert(one.notes.end(), lifted.begin(), lifted.end());
+  return one;
 }
 
 // The drawn values that a summary reports besides faults: protocol parameters, cluster size and operator workload.

@@ -20,7 +20,7 @@ bool MayDropSpans(const sim::FaultPlan& fault) {
   if (kind < 0) return false;
   const sim::FaultTraits& traits = sim::FaultKinds()[static_cast<std::size_t>(kind)]->traits;
   const auto has_applications = [](const std::string& target) {
-    return target.starts_with("application") || target.starts_with("zone:");
+    return target == "application" || target == "trigger" || target.starts_with("zone:");
   };
   const bool stops = traits.stop != sim::FaultTraits::Stop::kNone;
   return traits.needs_traces || (stops && std::ranges::any_of(fault.targets, has_applications));
@@ -45,21 +45,61 @@ bool CanDeliverAll(const scenarios::LoadedScenario& drawn) {
          std::ranges::none_of(drawn.plan.faults, MayDropSpans);
 }
 
-void LeaveOut(std::string_view invariant, scenarios::LoadedScenario& drawn) {
-  if (std::ranges::count(drawn.plan.without, invariant) > 0) return;
-  drawn.plan.without.emplace_back(invariant);
-  drawn.proto.mutable_expect()->add_without(std::string(invariant));
-}
+// Edits a copy of a drawn scenario.
+class Limits {
+ public:
+  explicit Limits(const scenarios::LoadedScenario& drawn) : drawn_(drawn), edited_(drawn.proto) {}
 
-// Without a limit, their audit excuses each span that a fault destroys, and no other. But a limit above 0 may allow for
-// programs that sample on purpose.
-void LiftLimitOfPrograms(scenarios::LoadedScenario& drawn) {
-  constexpr std::uint32_t kAll = 1'000'000'000;
-  std::optional<sim::Ratio>& limit = drawn.plan.max_dropped;
-  if (!limit) return;
-  limit = limit->parts_per_billion == 0 ? std::nullopt : std::optional(sim::Ratio{kAll});
-  drawn.proto.mutable_expect()->set_max_dropped(limit ? "100%" : "");
-}
+  void LiftOnLosses() {
+    const std::optional<sim::Ratio>& limit = drawn_.plan.max_dropped;
+    if (!limit || (!drawn_.plan.programs && CanDeliverAll(drawn_))) return;
+    Note("expect.max_dropped");
+    if (!drawn_.plan.programs) return LeaveOut(invariants::kOfLosses);
+    // Without a limit, the audit of programs excuses each span that a fault destroys, and no other. But a limit above 0
+    // may allow for programs that sample on purpose.
+    expect().set_max_dropped(limit->parts_per_billion == 0 ? "" : "100%");
+  }
+
+  // These limits were chosen for the typed faults and timers.
+  void LiftOnService() {
+    const auto& typed = drawn_.proto.expect();
+    if (!typed.availability().empty()) Note("expect.availability");
+    if (!typed.max_spread().empty()) Note("expect.max_spread");
+    if (!typed.max_median_spread().empty()) Note("expect.max_median_spread");
+    if (typed.max_messages_per_operation() > 0) Note("expect.max_messages_per_operation");
+    if (!drawn_.proto.run().serve_within().empty()) Note("run.serve_within");
+    expect().clear_availability();
+    expect().clear_max_spread();
+    expect().clear_max_median_spread();
+    expect().clear_max_messages_per_operation();
+    if (edited_.has_run()) edited_.mutable_run()->clear_serve_within();
+  }
+
+  void LiftOnDecisions() {
+    for (const std::string_view name : invariants::NamesWithAny(invariants::kOfLastingDecisions)) {
+      if (std::ranges::count(drawn_.plan.holds, name) > 0) continue;
+      expect().add_without(std::string(name));
+      notes_.push_back({"traces.tiers", std::string(name) + " is judged only in the seeds that run as typed, since a "
+                                                            "sampler forgets its decisions in a crash"});
+    }
+  }
+
+  [[nodiscard]] const scenarios::Scenario& edited() const { return edited_; }
+  [[nodiscard]] const std::vector<sim::Note>& notes() const { return notes_; }
+
+ private:
+  faultline::scenarios::Expect& expect() { return *edited_.mutable_expect(); }
+  void LeaveOut(invariants::Traits traits) {
+    for (const std::string_view name : invariants::NamesWithAny(traits)) expect().add_without(std::string(name));
+  }
+  void Note(const char* field) {
+    notes_.push_back({field, "not judged where drawn faults put it out of reach; one seed in ten runs as typed"});
+  }
+
+  const scenarios::LoadedScenario& drawn_;
+  scenarios::Scenario edited_;
+  std::vector<sim::Note> notes_;
+};
 
 }  // namespace
 
@@ -82,15 +122,17 @@ std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario
   return *std::move(resolved);
 }
 
-void LeaveOutUnreachable(const scenarios::LoadedScenario& explored, scenarios::LoadedScenario& drawn) {
-  if (drawn.plan.programs) return LiftLimitOfPrograms(drawn);
-  if (drawn.plan.max_dropped && !CanDeliverAll(drawn)) {
-    for (const std::string_view name : invariants::NamesWithAny(invariants::kOfLosses)) LeaveOut(name, drawn);
-  }
-  if (std::ranges::none_of(explored.proto.traces().tiers(), scenarios::SamplesByContent)) return;
-  for (const std::string_view name : invariants::NamesWithAny(invariants::kOfLastingDecisions)) {
-    if (std::ranges::count(drawn.plan.holds, name) == 0) LeaveOut(name, drawn);
-  }
+std::vector<sim::Note> LeaveOutUnreachable(const scenarios::LoadedScenario& explored,
+                                           scenarios::LoadedScenario& drawn) {
+  Limits limits(drawn);
+  limits.LiftOnLosses();
+  limits.LiftOnService();
+  if (std::ranges::any_of(explored.proto.traces().tiers(), scenarios::SamplesByContent)) limits.LiftOnDecisions();
+  if (limits.notes().empty()) return {};
+  absl::StatusOr<scenarios::LoadedScenario> lifted = scenarios::Resolve(limits.edited(), {}, drawn.origin);
+  if (!lifted.ok()) return {};  // its list `without` is full
+  drawn = *std::move(lifted);
+  return limits.notes();
 }
 
 }  // namespace tools

@@ -1,14 +1,16 @@
 // Exploring: the rules by which `swarm.explore` only adds to the runs of a scenario as typed.
 //
 // Of the seeds 1 to 20, the seeds 1 and 11 run the scenario as typed. The others add faults and draw its open
-// settings. Drawn faults may make correct code lose spans, so those runs judge a limit on losses only if it is still in
-// reach.
+// settings. Drawn faults may make correct code lose spans or refuse requests, so those runs judge a stated limit only
+// if it is still in reach.
 #pragma once
 
 #include <cstdint>
 #include <optional>
+#include <vector>
 
 #include "scenarios/format/load.h"
+#include "sim/report.h"
 
 namespace tools {
 
@@ -18,7 +20,7 @@ bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed);
 // The scenario without `explore`. It may still have a swarm of its own. None: it cannot run without the draws.
 std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario& explored);
 
-// Adds to `expect.without` the invariants that correct code may violate under the draws.
-void LeaveOutUnreachable(const scenarios::LoadedScenario& explored, scenarios::LoadedScenario& drawn);
+// Removes the limits and invariants that correct code may break under the draws. Returns a note for each.
+std::vector<sim::Note> LeaveOutUnreachable(const scenarios::LoadedScenario& explored, scenarios::LoadedScenario& drawn);
 
 }  // namespace tools

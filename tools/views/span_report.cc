@@ -25,13 +25,15 @@ std::string StampsText(const SpanTotals& totals) {
 
 std::string LossLimitText(const SpanTotals& totals, const sim::Plan* plan) {
   if (totals.lost == 0) return "";
-  if (plan == nullptr || !plan->max_dropped) return "--set expect.max_dropped=0% makes any loss a failure";
+  if (plan == nullptr) return "expect.max_dropped limits the losses of a scenario";
+  if (!plan->max_dropped) return "--set expect.max_dropped=0% makes any loss a failure";
   return "expect.max_dropped allows " + core::FormatPartsPerBillion(plan->max_dropped->parts_per_billion);
 }
 
 std::string StampsLimitText(const SpanTotals& totals, const sim::Plan* plan) {
   if (totals.early_children == 0) return "";
-  if (plan == nullptr || !plan->max_clock_skew) return "--set expect.max_clock_skew=0s makes that a failure";
+  if (plan == nullptr) return "expect.max_clock_skew limits the skew of a scenario";
+  if (!plan->max_clock_skew) return "--set expect.max_clock_skew=0s makes that a failure";
   return "expect.max_clock_skew allows " + core::FormatDuration(*plan->max_clock_skew);
 }
 
