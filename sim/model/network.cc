@@ -436,13 +436,16 @@ Network::Damage& Network::DamageOf(std::uint32_t from, std::uint32_t to) {
   return damage_[LinkIndex(from, to)];
 }
 
+// A link that loses every packet is broken, not unlucky. It stays so, or a run could hold without any working link.
 void Network::StopLosing() {
+  const auto stop = [](Ratio& chance) { chance = chance.parts_per_billion < Ratio::kBillion ? Ratio{} : chance; };
   for (LinkPlan& plan : plans_) {
-    plan.loss = plan.corrupt = {};
+    stop(plan.loss);
+    stop(plan.corrupt);
     plan.loss_burst = {};
     plan.overflow = Overflow::kBackpressure;
   }
-  for (PlainLink& link : plain_) link.loss = {};
+  for (PlainLink& link : plain_) stop(link.loss);
 }
 
 void Network::Cut(std::uint32_t from, std::uint32_t to, std::uint32_t fault) {
