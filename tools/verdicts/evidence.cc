@@ -159,11 +159,15 @@ class Counter {
     const std::uint64_t stored =
         spans.stored + (report_.tiers ? report_.tiers->destinations.front().stored : spans.acknowledged);
     const bool applies = demand.scope == Demand::Scope::kEachRun ? !MayStoreNothing(spans) : spans.lost > 0;
-    if (stored > 0 || applies) Add(demand, stored, "no span was stored").is_unfinished = true;
+    if (stored > 0 || applies) {
+      Add(demand, stored, "no span was stored").is_unfinished = true;
+    } else if (demand.scope == Demand::Scope::kEachRun && spans.dropped.contains("gave_up")) {
+      Add({demand.kind, demand.subject, Demand::Scope::kTestedRun}, 0, "no span was stored");
+    }
   }
 
-  // Samplers may drop every span, but an exporter that gave up may have met a backend that never answers. In one of
-  // many runs, there may be no span, or faults may destroy the few that there are.
+  // Samplers may drop every span. In one of many runs, there may be no span, or faults may destroy the few that there
+  // are. But an exporter that gave up may have met a backend that never answers, so that run is at best untested.
   [[nodiscard]] bool MayStoreNothing(const sim::SpanCounts& spans) const {
     const bool is_sampled_out = spans.dropped.contains("sampled_out") && !spans.dropped.contains("gave_up");
     const bool is_by_chance = plan_.pooled && (spans.emitted == 0 || EffectsOfAllFaults() > 0);
