@@ -84,6 +84,8 @@ TEST_F(Chain, TheSwarmFindsEachPlantedBug) {
 
 TEST_F(Chain, AMinorityThatOwesServiceMustServeDuringAPartition) {
   Sets sets{"faults[0].kind=partition", "faults[0].targets=n0", "faults[0].targets[1]=n1", "faults[0].targets[2]=n2"};
+  // No packet of the correct chain crosses this partition, so only a further fault gives the run an effect.
+  sets.insert(sets.end(), {"faults[1].kind=clock_step", "faults[1].at=1s"});
   EXPECT_EQ(Play(sets).outcome, sim::Outcome::kHolds);
   sets.emplace_back("cluster.config.bug=needs_last_proxy");
   EXPECT_EQ(Play(sets).violation.value().monitor, "majority-serves");

@@ -483,7 +483,7 @@ FuzzResults Part(std::uint64_t index, std::uint64_t of) {
   part.first_seed = 1;
   part.targets = {"swarm raft 0123"};
   part.shares = {{index, of, 12}};
-  part.runs = 12 / of;
+  part.runs = part.demands["swarm raft"].runs = 12 / of;
   part.judged["vote-once"] = {100, 1, 0};
   part.cells = {{"raft crash leader writing", 1 + index}};
   part.known_gaps = {{"the disk lied", 1 + index}};

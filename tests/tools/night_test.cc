@@ -59,7 +59,7 @@ TEST_F(Night, ALimitOnLossesIsJudgedWhereTheDrawsLeaveItInReach) {
     return runs;
   };
   EXPECT_GT(judged("traces.generated.every=1s"), 10);
-  EXPECT_EQ(judged("traces.exporter.give_up=1m"), 2);
+  EXPECT_EQ(judged("traces.exporter.give_up=5s"), 2);
 }
 
 TEST_F(Night, ACrashAtATriggerMayRightlyLoseAnApplicationsSpans) {
@@ -115,7 +115,8 @@ TEST_F(Night, SlowProgressIsNoStall) {
 
 TEST_F(Night, LostPacketsAreNoStall) {
   EXPECT_THAT(Exits(0, "run lossy.txtpb --seed 801 --format json"), HasSubstr(R"("lossless_phase":true)"));
-  EXPECT_THAT(Exits(0, "run lossy.txtpb --seeds 795..805"), HasSubstr("without packet loss"));
+  EXPECT_THAT(Exits(0, "run lossy.txtpb --seeds 795..805"), HasSubstr("1 stalled under loss"));
+  Exits(1, "run lossy.txtpb --set cluster.network.loss=100% --set traces.exporter.give_up=never");
   Exits(0, "run lossy_tier.txtpb --seeds 60..70 --max-undecided 0%");
 }
 
@@ -132,14 +133,14 @@ TEST_F(Night, TheAdvisedSettleTimeIsAccepted) {
 
 // With this settle time, about one run in ten is still catching up at its end.
 TEST_F(Night, ACampaignToleratesAStatedShareOfUndecidedRuns) {
-  const std::string campaign = " lossy.txtpb --seeds 1..100 --set run.settle=12s --max-undecided ";
+  const std::string campaign = " lossy.txtpb --seeds 1..100 --set run.settle=100s --max-undecided ";
   for (const std::string command : {"run", "fuzz"}) {
     Exits(2, command + campaign + "0%");
-    Exits(0, command + campaign + "60%");
+    Exits(0, command + campaign + "25%");
   }
-  const std::string said = Exits(0, "fuzz" + campaign + "60%");
+  const std::string said = Exits(0, "fuzz" + campaign + "25%");
   EXPECT_THAT(said, HasSubstr("faultline run lossy.txtpb"));
-  Exits(2, "run lossy.txtpb --set run.settle=12s --seed " + After(said, "--seed "));
+  Exits(2, "run lossy.txtpb --set run.settle=100s --seed " + After(said, "--seed "));
   const std::filesystem::directory_iterator saved(Path("found/undecided"));
   ASSERT_NE(saved, std::filesystem::directory_iterator());
   Exits(2, "replay --expect holds " + saved->path().string());

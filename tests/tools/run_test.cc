@@ -183,10 +183,8 @@ TEST_F(Runs, AMonitorWithNothingToCheckPassesUnlessRequiredOrNoFaultHadAnEffect)
   struck = false;  // without fault effects the run did not test the scenario
   const Result idle = Run(quiet, {2, 2}, crash);
   EXPECT_EQ(idle.code, kInconclusive);
-  EXPECT_THAT(
-      idle.out,
-      HasSubstr(
-          "nobody was elected, and no fault had an effect: give faults[0] another kind, other targets or more time\n"));
+  EXPECT_THAT(idle.out,
+              HasSubstr("no fault had an effect: give faults[0] (crash) another kind, other targets or more"));
 }
 
 // This applies even if each monitor has a valid reason for making no checks.

@@ -260,19 +260,20 @@ TEST_F(Witness, ANoteSaysThatTheDisksOverrideAQueuesFsync) {
 TEST_F(Witness, ACampaignThatLosesEverySpanIsInconclusive) {
   Write("useless.txtpb", "traces { generated { services: 3 } tiers { name: 'g' max_span_size: 1 } }");
   Write("useful.txtpb", "traces { generated { services: 3 } tiers { name: 'g' } }");
-  const auto names_it = AllOf(HasSubstr("no evidence useless"), testing::Not(HasSubstr("no evidence useful")));
+  const auto names_it = AllOf(HasSubstr("useless.txtpb plain_backend: runs lost spans, and none stored any"),
+                              testing::Not(HasSubstr("useful.txtpb")));
   EXPECT_THAT(Exits(2, "fuzz useless.txtpb useful.txtpb --explore --runs 8 --corpus both"), names_it);
   EXPECT_THAT(Exits(2, "merge merged both"), names_it);
   Exits(0, "fuzz useful.txtpb --explore --runs 4");
   EXPECT_THAT(Exits(2, "run useless.txtpb --set swarm.explore=true --set expect.pooled=true --seeds 1..4"),
-              HasSubstr("every run lost spans, and stored none"));
+              HasSubstr("runs lost spans, and none stored any"));
 }
 
 TEST_F(Witness, ASamplerDoesNotHideThatNothingIsStored) {
   Write("useless.txtpb",
         "traces { generated { services: 3 } tiers { name: 'g' tail_sampling { policies { probabilistic: '50%' } } } "
         "tiers { name: 'h' max_span_size: 10 } }");
-  EXPECT_THAT(Exits(2, "fuzz useless.txtpb --explore --runs 6"), HasSubstr("no evidence"));
+  EXPECT_THAT(Exits(2, "fuzz useless.txtpb --explore --runs 6"), HasSubstr("none stored any"));
 }
 
 TEST_F(Witness, ExploringBlamesNoInnocentScenario) {

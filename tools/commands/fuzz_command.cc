@@ -237,7 +237,7 @@ absl::Status FuzzSession::Resume() {
   const absl::StatusOr<std::string> inputs = corpus_.ReadInputs(plan_.Name());
   if (!before.ok() || !inputs.ok()) return before.ok() ? inputs.status() : before.status();
   const std::string program = FingerprintOfBuild(plan_), runs = Count(before->runs, "run");
-  const bool was_interrupted = !before->shares.empty() && before->shares.front().unfinished;
+  const bool was_interrupted = before->runs > 0 && !before->shares.empty() && before->shares.front().unfinished;
   const ReadFiles files = ReadFiles::Parse(*inputs);
   std::string changed = was_interrupted ? files.FirstChanged() : "";
   if (changed.empty() && (program.empty() || before->program != program)) changed = "the program";

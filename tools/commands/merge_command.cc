@@ -88,7 +88,8 @@ class Merge {
     for (const auto& [campaign, results] : campaigns_) {
       for (const auto& [run, finding] : results.findings) {
         const Source& source = found_.at({campaign, run});
-        const absl::Status kept = causes.insert(finding.cause).second ? out.Adopt(*source.corpus, finding) : out.SeeAgain(finding);
+        const absl::Status kept =
+            causes.insert(finding.cause).second ? out.Adopt(*source.corpus, finding) : out.SeeAgain(finding);
         if (!kept.ok()) return kept;
         if (absl::Status copied = out.AdoptSeed(*source.corpus, campaign, run); !copied.ok()) return copied;
       }

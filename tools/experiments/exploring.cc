@@ -36,11 +36,15 @@ bool QueueHoldsAll(const scenarios::TracesPlan& traces, core::Duration storm) {
   return traces_of_each * calls <= traces.exporter.max_queue;
 }
 
-// Only an exporter that sends straight to the backend, and never gives up, outlasts every outage.
+// Only an exporter that sends straight to the backend, and has many attempts left after the storm, outlasts every
+// outage.
 bool CanDeliverAll(const scenarios::LoadedScenario& drawn) {
+  constexpr int kManyAttempts = 50;
   if (!drawn.traces || drawn.traces->topology) return false;
   const scenarios::ExporterPlan& exporter = drawn.traces->exporter;
-  const bool is_patient = exporter.give_up == core::Duration{} && exporter.deadline == core::Duration{};
+  const core::Duration enough = drawn.plan.storm + kManyAttempts * (exporter.timeout + exporter.max_backoff);
+  const auto allows = [enough](core::Duration limit) { return limit == core::Duration{} || limit >= enough; };
+  const bool is_patient = allows(exporter.give_up) && allows(exporter.deadline) && !exporter.one_endpoint;
   return is_patient && QueueHoldsAll(*drawn.traces, drawn.plan.storm) &&
          std::ranges::none_of(drawn.plan.faults, MayDropSpans);
 }

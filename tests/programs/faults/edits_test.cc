@@ -26,13 +26,7 @@ class Edits : public testing::Test, public harness::Workspace {
     Write(name, "#!/bin/sh\n" + absl::StrReplaceAll(text, {{"$SERVER", "exec '" GUESTS "/register_store' server"}}));
     std::filesystem::permissions(Path(name), std::filesystem::perms::owner_all);
   }
-  std::string Fuzz(int code) const {
-    const harness::Result result =
-        harness::Shell("cd " + Path("") + " && PATH=" + Path("bin") +
-                       ":$PATH " FAULTLINE_PROGRAM " fuzz sim/s.txtpb --allow-programs --runs 2 --no-shrink");
-    EXPECT_EQ(result.code, code) << result.out;
-    return result.out;
-  }
+  std::string Fuzz(int code) const { return Exits(code, "fuzz sim/s.txtpb --allow-programs --runs 2 --no-shrink"); }
   void ExpectAnEditToRun(const std::string& command, const std::string& file) const {
     Write("sim/s.txtpb", absl::StrReplaceAll(kScenario, {{"$COMMAND", command}, {"$GUESTS", GUESTS}}));
     Fuzz(0);
@@ -55,7 +49,7 @@ TEST_F(Edits, OfADataFile) {
 
 TEST_F(Edits, OfAServerOnThePath) {
   Script("bin/my-server", "$SERVER correct\n");
-  ExpectAnEditToRun("my-server", "bin/my-server");
+  ExpectAnEditToRun("my-server\" env: \"PATH=" + Path("bin") + ":/usr/bin:/bin", "bin/my-server");
 }
 
 // The campaign is killed once it has recorded its files.
@@ -63,13 +57,12 @@ TEST_F(Edits, MakeAnInterruptedCampaignStartOver) {
   Script("sim/server", ". \"$(dirname \"$0\")/module.sh\"\n");
   Script("sim/module.sh", "$SERVER correct\n");
   Write("sim/s.txtpb", absl::StrReplaceAll(kScenario, {{"$COMMAND", "{{scenario}}/server"}, {"$GUESTS", GUESTS}}));
-  const auto interrupted = [this] {
-    return harness::Shell("cd " + Path("") + "; PATH=" + Path("bin") +
-                          ":$PATH " FAULTLINE_PROGRAM
-                          " fuzz sim/s.txtpb --allow-programs --for 5m --no-shrink & "
-                          "until [ -f found/stats.json ] || ! kill -0 $!; do sleep 0.05; done; kill -TERM $!; wait $!");
-  };
-  EXPECT_THAT(interrupted().out, HasSubstr("interrupted after"));
+  const harness::Result interrupted =
+      harness::Shell("{ cd " + Path("") +
+                     "; " FAULTLINE_PROGRAM
+                     " fuzz sim/s.txtpb --allow-programs --for 5m --no-shrink & "
+                     "until [ -f found/stats.json ] || ! kill -0 $!; do sleep 0.05; done; kill -TERM $!; wait $!; }");
+  EXPECT_THAT(interrupted.out, HasSubstr("interrupted after"));
   std::filesystem::copy(Path("found"), Path("kept"), std::filesystem::copy_options::recursive);
   EXPECT_THAT(Fuzz(0), HasSubstr("resuming after"));
   std::filesystem::remove_all(Path("found"));

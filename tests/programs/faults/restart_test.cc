@@ -37,7 +37,9 @@ TEST(Restart, FewerOrLaterFailuresAreCrashes) {
 
 TEST(Restart, ANodeThatIsCutOffMayExitButNotPanic) {
   const sim::Report report = RunStarts({"sleep 1200;exit 1", ";"}, "partition", 2);
-  EXPECT_EQ(Verdict(report), "inconclusive: no fault had an effect");  // these nodes send no packets
+  EXPECT_THAT(
+      Verdict(report),
+      testing::StartsWith("inconclusive: no fault had an effect: give faults[0]"));  // these nodes send no packets
   EXPECT_EQ(Judged(report, "restart"), 2U);
   EXPECT_THAT(LogOf(report, 0), HasSubstr("the fault partition, which justifies its exit"));
   for (const char* end : {"sleep 1200;abort", "sleep 1200;log panic: alone;exit 2", "sleep 4000;exit 1"})
@@ -61,8 +63,8 @@ TEST(Restart, AServerThatNeverServesIsBlamedOnlyIfItServesWithoutFaults) {
 
 TEST(Restart, ARunWhoseFaultsNeverBeginShowsNothing) {
   for (const char* kind : {"crash", "pause"}) {
-    EXPECT_EQ(Verdict(Trial{.more = Fault(kind, "", "when: \"Renamed 'never'\"")}.Run()),
-              "inconclusive: no fault had an effect");
+    EXPECT_THAT(Verdict(Trial{.more = Fault(kind, "", "when: \"Renamed 'never'\"")}.Run()),
+                testing::StartsWith("inconclusive: no fault had an effect: give faults[0]"));
   }
 }
 
