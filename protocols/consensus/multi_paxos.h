@@ -167,6 +167,7 @@ struct NodeOf {
     core::List<Unconfirmed> reads;    // ordered by round
     std::optional<NodeId> successor;  // set during a leadership transfer
     bool handed_over{};               // TakeOver was sent, so no lease is valid
+    LocalTime learned{};              // when it last lacked no chosen value, or learnt one
   };
 
   // Durable: changed only by Replay.
@@ -413,6 +414,7 @@ struct NodeOf {
     Persist(Learned{next, {fresh, m.values.end()}}, env);
     Execute(last, env);
     if (deposed) return StepDown(env);
+    if (auto* leader = std::get_if<Leader>(&role)) leader->learned = env.now();
     if (m.chosen > replica.applied) AskWhatWasChosen(from, env);
     GoOn(env);
   }
@@ -789,12 +791,21 @@ struct NodeOf {
     if (one.Limit(memberships)) SendPrepares(env);  // to the nodes that have not promised
     if (!one.IsCaughtUp(replica.applied)) AskWhatWasChosen(one.ahead, env);
     if (std::holds_alternative<Candidate>(role)) return;
+    if (LacksChosenValuesForLong(env)) return StepDown(env);
     // A leader that does not hear from a majority may have been deposed, so it steps down.
     const Leader& leader = std::get<Leader>(role);
     if (env.now() - std::max(leader.since, HeardByMajority(leader, env)) >= env.config().election_timeout.max) {
       return StepDown(env);
     }
     BeginRound(env);
+  }
+
+  // A promise that arrives after our election may report chosen slots that we lack, and we propose nothing until we
+  // have learnt them. If its sender then fails or forgets them, only a new phase 1 can do without it (PMS §2.2).
+  bool LacksChosenValuesForLong(const Env& env) {
+    Leader& leader = std::get<Leader>(role);
+    if (leader.one.IsCaughtUp(replica.applied)) leader.learned = env.now();
+    return env.now() - std::max({leader.since, leader.learned, last_chunk}) >= env.config().election_timeout.max;
   }
 
   void BeginRound(Env& env) {
