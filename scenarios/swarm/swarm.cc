@@ -104,6 +104,15 @@ Duration RoundTripAllowedBy(const Scenario& scenario) {
   return least;
 }
 
+// Whether the log may move on further than it is kept while one snapshot travels. Under a steady load, a member then
+// gets one snapshot after another, and rightly serves no client.
+bool KeepsShortLog(const faultline::scenarios::Cluster& cluster) {
+  constexpr std::uint64_t kEnoughEntries = 64;
+  return std::ranges::any_of(cluster.config(), [&](const auto& parameter) {
+    return parameter.key() == "snapshot_keep" && core::ParseCount(parameter.value()).value_or(0) < kEnoughEntries;
+  });
+}
+
 // A fault that moves or stops a clock could exceed any tolerated skew.
 void SpareClocks(Scenario& scenario) {
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
@@ -235,6 +244,7 @@ bool Swarm::MeetsNeeds(const std::vector<core::Parameter>& config) const {
       !protocol_.can_remove(scenario_.cluster().nodes(), config))
     return false;
   if (needs_.request > core::ParseDuration(given_.workload().timeout()).value_or(Duration::max())) return false;
+  if (given_.swarm().explore() && !needs_.obstacle.empty()) return false;  // a typed timer may not suit the drawn ones
   const bool has_tiers = scenario_.swarm().tiers() || (given_.swarm().explore() && AsksForTiers(given_));
   return (!has_tiers || needs_.room >= kRoomForTiers) && (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
          (!needs_.clients || *needs_.clients >= given_.workload().clients());
@@ -427,7 +437,8 @@ void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   DrawMix(workload);
   // Clients that stay with a good member would never notice a bad one.
   const bool roams = features_.Has(SwarmFeature::kCalmStart) && Of("roaming").Chance(50);
-  if (roams && needs_.every_member_serves && !workload.sticky()) workload.set_roaming(true);
+  const bool may_lag = given_.swarm().explore() && KeepsShortLog(scenario_.cluster());
+  if (roams && needs_.every_member_serves && !workload.sticky() && !may_lag) workload.set_roaming(true);
 }
 
 // Frequent reads of few keys expose the most anomalies, and frequent writes cause them.

@@ -76,6 +76,11 @@ TEST_F(Night, LimitsOnServiceAreJudgedAsTyped) {
   Exits(1, "fuzz a.txtpb --explore --runs 10 --no-shrink --set expect.availability=100%");
 }
 
+TEST_F(Night, DrawnParametersSuitTheTypedTimersAndLoad) {
+  Exits(0, "run cross_region_gossip --explore --seed 20270102203356");
+  Exits(0, "run minority_partition --explore --seed 20270102203272");
+}
+
 TEST_F(Night, AScenarioWithoutARunIsNamed) {
   EXPECT_THAT(Exits(0, "fuzz collectors.txtpb outage.txtpb --runs 1"), HasSubstr("no run, first outage.txtpb"));
 }
