@@ -183,9 +183,10 @@ class Swarm {
   bool has_tiers_ = false;
   Duration timeout_ = 300ms;  // the protocol's recovery timeout, which is the unit of most drawn times
   Duration storm_{};
-  core::Needs needs_;     // the assumptions of the configuration
-  Duration delay_ = 5ms;  // typical packet delay
-  Duration sync_ = 5ms;   // typical sync latency
+  core::Needs typed_needs_;  // of the given parameters alone, if the scenario is explored
+  core::Needs needs_;        // the assumptions of the configuration
+  Duration delay_ = 5ms;     // typical packet delay
+  Duration sync_ = 5ms;      // typical sync latency
 };
 
 void Swarm::DrawCluster() {
@@ -244,7 +245,12 @@ bool Swarm::MeetsNeeds(const std::vector<core::Parameter>& config) const {
       !protocol_.can_remove(scenario_.cluster().nodes(), config))
     return false;
   if (needs_.request > core::ParseDuration(given_.workload().timeout()).value_or(Duration::max())) return false;
-  if (given_.swarm().explore() && !needs_.obstacle.empty()) return false;  // a typed timer may not suit the drawn ones
+  if (given_.swarm().explore()) {
+    // A typed timer may not suit the drawn ones. A lease is safe only while all nodes have the same timers.
+    const auto changes = [](const auto& fault) { return fault.kind() == "change_parameter"; };
+    if (!needs_.obstacle.empty() && typed_needs_.obstacle.empty()) return false;
+    if (needs_.drift && !typed_needs_.drift && std::ranges::any_of(given_.faults(), changes)) return false;
+  }
   const bool has_tiers = scenario_.swarm().tiers() || (given_.swarm().explore() && AsksForTiers(given_));
   return (!has_tiers || needs_.room >= kRoomForTiers) && (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
          (!needs_.clients || *needs_.clients >= given_.workload().clients());
@@ -259,6 +265,7 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   for (const auto& parameter : cluster.config()) {
     if (!parameter.value().empty()) given.push_back({parameter.key(), parameter.value()});
   }
+  if (given_.swarm().explore() && protocol_.needs) typed_needs_ = protocol_.needs(given);
   // Some timers are generous, as the defaults of real systems are. Much then happens within one timeout.
   Stream timers = Of("timers");
   const auto generosity = static_cast<std::int64_t>(scales_ && timers.Chance(20) ? timers.Magnitude(2, 30) : 1);

@@ -79,6 +79,7 @@ TEST_F(Night, LimitsOnServiceAreJudgedAsTyped) {
 TEST_F(Night, DrawnParametersSuitTheTypedTimersAndLoad) {
   Exits(0, "run cross_region_gossip --explore --seed 20270102203356");
   Exits(0, "run minority_partition --explore --seed 20270102203272");
+  Exits(0, "run operator --explore --seed 20270102204664");
 }
 
 TEST_F(Night, AScenarioWithoutARunIsNamed) {

@@ -91,7 +91,7 @@ void StoreTotals(const DemandTotals& totals, faultline::tools::FuzzResults& file
 
 absl::StatusOr<DemandTotals> ReadTotals(const faultline::tools::FuzzResults& file) {
   if (file.totals().empty() && file.runs() > 0) return stored_totals::EarlierTotals(file);
-  const absl::Status unknown = absl::InvalidArgumentError("want a known kind of demand, and its subject");
+  absl::Status unknown = absl::InvalidArgumentError("want a known kind of demand, and its subject");
   DemandTotals totals;
   for (const faultline::tools::Totals& stored : file.totals()) {
     TargetTotals& total = totals[stored.target()];
