@@ -22,8 +22,14 @@ constexpr const char* kScenario = R"(
 // The server is correct until the word `correct` is edited in the file.
 class Edits : public testing::Test, public harness::Workspace {
  protected:
+  // A script cannot reach the build folder if that lies below /tmp, of which a machine has its own.
+  Edits() {
+    std::filesystem::create_directories(Path("sim"));
+    std::filesystem::copy(std::string(GUESTS) + "/register_store", Path("sim/register_store"));
+  }
+
   void Script(const std::string& name, const std::string& text) const {
-    Write(name, "#!/bin/sh\n" + absl::StrReplaceAll(text, {{"$SERVER", "exec '" GUESTS "/register_store' server"}}));
+    Write(name, "#!/bin/sh\n" + absl::StrReplaceAll(text, {{"$SERVER", "exec /scenario/register_store server"}}));
     std::filesystem::permissions(Path(name), std::filesystem::perms::owner_all);
   }
   std::string Fuzz(int code) const { return Exits(code, "fuzz sim/s.txtpb --allow-programs --runs 2 --no-shrink"); }
@@ -49,7 +55,8 @@ TEST_F(Edits, OfADataFile) {
 
 TEST_F(Edits, OfAServerOnThePath) {
   Script("bin/my-server", "$SERVER correct\n");
-  ExpectAnEditToRun("my-server\" env: \"PATH=" + Path("bin") + ":/usr/bin:/bin", "bin/my-server");
+  ExpectAnEditToRun("my-server {{scenario}}/register_store\" env: \"PATH=" + Path("bin") + ":/usr/bin:/bin",
+                    "bin/my-server");
 }
 
 // The campaign is killed once it has recorded its files.
