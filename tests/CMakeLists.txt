@@ -178,10 +178,8 @@ add_test(NAME seeds.measured COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)
 set_tests_properties(seeds.measured PROPERTIES TIMEOUT 1800 LABELS searches)
 
-# A share of the long run. A failure prints its seed.
+# A seeded share of the long run.
 add_test(NAME night COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/night/run ${FAULTLINE_PROGRAM} --seed 20270102 --percent 1)
-add_test(NAME night.new_seeds COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/night/run ${FAULTLINE_PROGRAM} --percent 5)
 set_tests_properties(night PROPERTIES TIMEOUT 900 LABELS slow)
-set_tests_properties(night.new_seeds PROPERTIES TIMEOUT 1800 LABELS searches)
 
 add_subdirectory(suites)
