@@ -14,9 +14,11 @@ struct MajorityServes {
   static constexpr Traits kTraits = kOfService;
   core::Duration longest{};  // the longest time without a reply so far
   bool behind_tiers{};
+  bool has_looked{};
 
   [[nodiscard]] std::string_view WhyNoOccasion() const {
     if (behind_tiers) return "applications export to a tier, and run.serve_within is not given";
+    if (!has_looked) return "the run ended before the first look at its requests";
     return "no bound applies: workload.sticky is set without run.serve_within, or there are over 256 endpoints";
   }
 
@@ -25,6 +27,7 @@ struct MajorityServes {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::Vitals& f) {
+    has_looked = true;
     if (f.serve_within == core::Duration{}) return Ruling::Noted();
     longest = std::max(longest, f.unserved);
     if (f.unserved <= f.serve_within) return Ruling::Fine();

@@ -158,6 +158,11 @@ TEST_F(Night, ARunThatUsesUpItsEventsIsNeverTolerated) {
   EXPECT_THAT(Exits(2, campaign + "5450"), HasSubstr("events"));
 }
 
+TEST_F(Night, ARunThatEndsEarlyBlamesNoSettingForTheMissingOccasion) {
+  EXPECT_THAT(Exits(1, "run lossless.txtpb --set traces.exporter.max_queue=1 --set traces.exporter.max_batch=1"),
+              AllOf(HasSubstr("the run ended before the first look"), Not(HasSubstr("workload.sticky"))));
+}
+
 TEST_F(Night, AFinishedCampaignRunsAgain) {
   Exits(0, "fuzz collectors.txtpb --runs 3");
   EXPECT_THAT(Exits(0, "fuzz collectors.txtpb --runs 2"), AllOf(HasSubstr("2 runs"), Not(HasSubstr("resuming"))));
