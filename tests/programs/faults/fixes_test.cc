@@ -24,17 +24,17 @@ constexpr const char* kScenario = R"(
 class FixOfPrograms : public testing::Test, public harness::Workspace {
  protected:
   // The checkout "a" has a faulty server, and its finding.
-  void Record(const std::string& program = R"(command: "./server")") {
+  // The command names the guest, since a machine sees no other path below /tmp, where the build folder may lie.
+  void Record(const std::string& program = R"(command: "./server '$GUESTS/register_store'")") {
     Build("a", bug);
-    Write("a/sim/s.txtpb",
-          absl::StrReplaceAll(kScenario, {{"$PROGRAM", program}, {"$GUESTS", GUESTS}, {"$FAULT", fault}}));
+    const std::string scenario = absl::StrReplaceAll(kScenario, {{"$PROGRAM", program}, {"$FAULT", fault}});
+    Write("a/sim/s.txtpb", absl::StrReplaceAll(scenario, {{"$GUESTS", GUESTS}}));
     fs::create_directories(Path("a/tests/seeds"));
     Exits(1, "run a/sim/s.txtpb --allow-programs --seeds 1..3 --save found.seed");
     Exits(0, "shrink found.seed --allow-programs --quiet --max-events 600000 -o a/tests/seeds/x.seed");
   }
   void Build(const std::string& checkout, const std::string& flaw, const std::string& before = "") {
-    Write(checkout + "/sim/server",
-          "#!/bin/sh\n" + before + "\nexec '" GUESTS "/register_store' server " + flaw + "\n");
+    Write(checkout + "/sim/server", "#!/bin/sh\n" + before + "\nexec \"$1\" server " + flaw + "\n");
     fs::permissions(Path(checkout + "/sim/server"), fs::perms::owner_all);
   }
   std::string Replay(int code, const std::string& checkout) {
@@ -94,7 +94,7 @@ TEST_F(FixOfPrograms, ACopyWithoutARepositoryIsACheckoutToo) {
 
 TEST_F(FixOfPrograms, AFixOfACopiedFileTakesEffect) {
   Write("a/.git", "");
-  Record(R"(command: "sh server" files { from: "server" })");
+  Record(R"(command: "sh server '$GUESTS/register_store'" files { from: "server" })");
   ExpectEachCheckoutToRunItsOwnServer();
   fs::remove(Path("b/sim/server"));
   EXPECT_THAT(Replay(1, "b"), HasSubstr("REPRODUCED"));  // by the seed file's own copy
