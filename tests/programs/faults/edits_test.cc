@@ -53,6 +53,18 @@ TEST_F(Edits, OfADataFile) {
   ExpectAnEditToRun("{{scenario}}/server", "sim/way.txt");
 }
 
+TEST_F(Edits, OfASharedLibrary) {
+  Script("sim/server", "$SERVER $(LD_PRELOAD=\"$(dirname \"$0\")/libway.so\" /bin/true)\n");
+  Write("sim/s.txtpb", absl::StrReplaceAll(kScenario, {{"$COMMAND", "{{scenario}}/server"}, {"$GUESTS", GUESTS}}));
+  const auto install = [&](const std::string& library) {
+    std::filesystem::copy(GUESTS + library, Path("sim/libway.so"), std::filesystem::copy_options::overwrite_existing);
+  };
+  install("/libcorrect_way.so");
+  Fuzz(0);
+  install("/libfaulty_way.so");
+  EXPECT_THAT(Fuzz(1), HasSubstr("VIOLATED"));
+}
+
 TEST_F(Edits, OfAServerOnThePath) {
   Script("bin/my-server", "$SERVER correct\n");
   ExpectAnEditToRun("my-server {{scenario}}/register_store\" env: \"PATH=" + Path("bin") + ":/usr/bin:/bin",
