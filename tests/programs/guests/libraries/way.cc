@@ -3,6 +3,12 @@
 
 namespace {
 
-[[gnu::constructor]] void PrintWay() { std::puts(WAY); }
+#ifdef FAULTY
+constexpr const char* kWay = "fakes write 0";
+#else
+constexpr const char* kWay = "correct";
+#endif
+
+[[gnu::constructor]] void PrintWay() { std::puts(kWay); }
 
 }  // namespace
