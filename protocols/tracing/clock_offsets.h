@@ -5,7 +5,7 @@
 // used (§10). Offsets are summed along the least uncertain paths between services. No clock is known to be right, so
 // the median clock is defined as offset 0.
 //
-// Not modelled: an offset that changes over time, or that differs between the hosts of one service.
+// The same method applies to the hosts of services. Not modelled: an offset that changes over time.
 #pragma once
 
 #include <cstddef>

@@ -1,6 +1,7 @@
 #include "protocols/tracing/trace_audit.h"
 
 #include <algorithm>
+#include <chrono>
 #include <map>
 #include <optional>
 #include <set>
@@ -13,6 +14,35 @@
 
 namespace tracing::inline shipped {
 namespace {
+
+// Empty if the resource names none. A container's host.name is its pod's (OpenTelemetry semantic conventions).
+std::string HostName(const faultline::otlp::Resource& resource) {
+  for (const char* key : {"host.name", "k8s.node.name", "k8s.pod.name", "service.instance.id"}) {
+    for (const auto& attribute : resource.attributes()) {
+      if (attribute.key() == key && !attribute.value().string_value().empty()) return attribute.value().string_value();
+    }
+  }
+  return "";
+}
+
+// If the hosts disagree, the service gets the median clock: of two, the one that is nearer to the other services. Two
+// clocks disagree if their intervals are disjoint. For example, 0 ± 2, 1 ± 2 and 900 ± 3 ms give 1 ms and one odd host.
+void FindOddHosts(std::vector<TraceAudit::Host> hosts, TraceAudit::Service& service) {
+  constexpr core::Duration kGrain = std::chrono::milliseconds(2);  // some SDKs truncate timestamps to milliseconds
+  std::erase_if(hosts, [](const TraceAudit::Host& host) { return !host.clock.uncertainty; });
+  if (hosts.size() < 2) return;
+  std::vector<ClockOffset> clocks(hosts.size());
+  std::ranges::transform(hosts, clocks.begin(), &TraceAudit::Host::clock);
+  std::ranges::stable_sort(clocks, {}, &ClockOffset::ahead);
+  const ClockOffset &lower = clocks[(clocks.size() - 1) / 2], &upper = clocks[clocks.size() / 2];
+  const ClockOffset& median = std::chrono::abs(lower.ahead) <= std::chrono::abs(upper.ahead) ? lower : upper;
+  std::erase_if(hosts, [&](const TraceAudit::Host& host) {
+    return std::chrono::abs(host.clock.ahead - median.ahead) - kGrain <= *host.clock.uncertainty + *median.uncertainty;
+  });
+  if (hosts.empty()) return;
+  service.clock = {median.ahead, median.uncertainty, service.clock.calls};
+  service.odd_hosts = std::move(hosts);
+}
 
 class Auditor {
  public:
@@ -28,19 +58,31 @@ class Auditor {
       for (const auto& scope : resource.scope_spans()) count += scope.spans_size();
       if (count == 0) continue;
       Seen& service = services_[name.empty() ? "unknown_service" : name];
-      for (; count > 0; --count) Add(next++->outline(), service);
+      const std::size_t host = service.hosts.try_emplace(HostName(resource.resource()), hosts_).first->second;
+      if (host == hosts_) ++hosts_;
+      for (; count > 0; --count) Add(next++->outline(), service, host);
     }
   }
 
   TraceAudit Finish(core::Duration max_skew) {
+    host_places_.resize(hosts_);
+    std::size_t next_host = 0;
     for (auto& [name, seen] : services_) {
       seen.place = audit_.services.size();
+      for (const auto& host : seen.hosts) host_places_[host.second] = next_host++;
       audit_.services.push_back({.name = name, .spans = seen.spans, .errors = seen.errors});
     }
     audit_.traces = traces_.size();
     for (auto& [id, spans] : traces_) Examine(SpanGraph(std::move(spans)), max_skew);
     const std::vector<ClockOffset> clocks = estimator_.Estimate(services_.size());
     for (std::size_t i = 0; i < clocks.size(); ++i) audit_.services[i].clock = clocks[i];
+    const std::vector<ClockOffset> of_hosts = host_estimator_.Estimate(hosts_);
+    for (const auto& [name, seen] : services_) {
+      std::vector<TraceAudit::Host> hosts;
+      hosts.reserve(seen.hosts.size());
+      for (const auto& [host, number] : seen.hosts) hosts.push_back({host, of_hosts[host_places_[number]]});
+      FindOddHosts(std::move(hosts), audit_.services[seen.place]);
+    }
     return std::move(audit_);
   }
 
@@ -49,19 +91,25 @@ class Auditor {
     std::uint64_t spans = 0;
     std::uint64_t errors = 0;
     std::size_t place = 0;
+    std::map<std::string, std::size_t> hosts;  // numbered across all services, as they are read
+  };
+  struct Exporter {
+    const Seen* service = nullptr;
+    std::size_t host = 0;
   };
 
-  void Add(const SpanOutline& span, Seen& service) {
+  void Add(const SpanOutline& span, Seen& service, std::size_t host) {
     ++audit_.spans;
     ++service.spans;
     service.errors += span.failed;
     audit_.invalid += !span.summary.valid;
     if (!span.summary.valid) return;
     traces_[span.summary.trace].push_back(span);
-    exporters_[span.summary.content] = &service;
+    exporters_[span.summary.content] = {&service, host};
   }
 
-  std::size_t ServiceOf(const SpanSummary& span) { return exporters_[span.content]->place; }
+  std::size_t ServiceOf(const SpanSummary& span) { return exporters_[span.content].service->place; }
+  std::size_t HostOf(const SpanSummary& span) { return host_places_[exporters_[span.content].host]; }
 
   // A span without any timestamp has no defect of time.
   std::optional<Defect> DefectOfTime(const SpanSummary& span) const {
@@ -91,6 +139,7 @@ class Auditor {
       } else if (const SpanOutline* caller = CallerOf(span, graph);
                  caller != nullptr && !DefectOfTime(caller->summary)) {
         estimator_.AddCall(ServiceOf(caller->summary), *caller, ServiceOf(span.summary), span);
+        host_estimator_.AddCall(HostOf(caller->summary), *caller, HostOf(span.summary), span);
       }
     }
     for (const std::size_t service : services) ++audit_.services[service].traces;
@@ -112,9 +161,11 @@ class Auditor {
   const RecordingDate date_;
   TraceAudit audit_;
   std::map<std::string, Seen> services_;
-  core::FingerprintMap<const Seen*> exporters_;  // by the content of a span
+  core::FingerprintMap<Exporter> exporters_;  // by the content of a span
   std::map<TraceId, core::List<SpanOutline>> traces_;
-  ClockEstimator estimator_;
+  ClockEstimator estimator_, host_estimator_;
+  std::size_t hosts_ = 0;
+  std::vector<std::size_t> host_places_;  // by number: its place in the order of names, which the input's cannot change
 };
 
 }  // namespace

@@ -13,12 +13,17 @@
 namespace tracing::inline shipped {
 
 struct TraceAudit {
+  struct Host {
+    std::string name;
+    ClockOffset clock{};
+  };
   struct Service {
     std::string name;  // "unknown_service" if its resource has none, as in the SDKs
     std::uint64_t spans{};
     std::uint64_t traces{};
     std::uint64_t errors{};
-    ClockOffset clock{};
+    ClockOffset clock{};            // of most of its hosts
+    std::vector<Host> odd_hosts{};  // whose clocks certainly differ from that; sorted by name
   };
   struct Finding {
     Defect defect{};

@@ -34,12 +34,18 @@ std::string TenthsOfMilliseconds(core::Duration time) {
 
 std::string ServicesTable(const TraceAudit& audit) {
   std::vector<std::vector<std::string>> rows{{"service", "spans", "traces", "errors", "clock offset", "+/-"}};
-  for (const TraceAudit::Service& service : audit.services) {
-    const tracing::ClockOffset& clock = service.clock;
-    rows.push_back({Readable(service.name), Grouped(service.spans), Grouped(service.traces), Grouped(service.errors)});
-    if (clock.calls == 0) continue;
+  const auto add_clock = [&rows](const tracing::ClockOffset& clock) {
+    if (clock.calls == 0) return;
     rows.back().push_back((clock.ahead.count() <= -50'000 ? "-" : "+") + TenthsOfMilliseconds(clock.ahead));
     rows.back().push_back(clock.uncertainty ? TenthsOfMilliseconds(*clock.uncertainty) : "time in queues");
+  };
+  for (const TraceAudit::Service& service : audit.services) {
+    rows.push_back({Readable(service.name), Grouped(service.spans), Grouped(service.traces), Grouped(service.errors)});
+    add_clock(service.clock);
+    for (const TraceAudit::Host& host : service.odd_hosts) {
+      rows.push_back({"  except " + (host.name.empty() ? "unnamed hosts" : "host " + Readable(host.name)), "", "", ""});
+      add_clock(host.clock);
+    }
   }
   return AlignedColumns(rows, "lrrrrr");
 }
@@ -109,11 +115,18 @@ std::string AuditJson(const TraceAudit& audit) {
     out.Text("span", ToHex(finding.span.id));
     out.Text("service", Readable(audit.services[finding.service].name));
   });
+  const auto write_clock = [&out](const tracing::ClockOffset& clock) {
+    out.Time("offset_ns", clock.ahead);
+    if (clock.uncertainty) out.Time("uncertainty_ns", *clock.uncertainty);
+    out.Whole("calls", clock.calls);
+  };
   WriteObjects("clocks", audit.services, out, [&](const TraceAudit::Service& service) {
     out.Text("service", service.name);
-    out.Time("offset_ns", service.clock.ahead);
-    if (service.clock.uncertainty) out.Time("uncertainty_ns", *service.clock.uncertainty);
-    out.Whole("calls", service.clock.calls);
+    write_clock(service.clock);
+    WriteObjects("odd_hosts", service.odd_hosts, out, [&](const TraceAudit::Host& host) {
+      out.Text("host", host.name);
+      write_clock(host.clock);
+    });
   });
   out.EndObject();
   return out.Take();

@@ -62,6 +62,37 @@ TEST(TraceAudit, FindsTheOneClockThatIsShifted) {
   }
 }
 
+// The service's exports come from three hosts in turn, and the clock of the second is wrong.
+Recording OnHosts(const Recording& recording, const std::string& service, core::Duration by) {
+  Recording spread;
+  int exports = 0;
+  for (const RecordedExport& recorded : recording) {
+    spread.push_back(recorded);
+    if (recorded.batch.service() != service) continue;
+    const int host = exports++ % 3;
+    auto request = Decode(Shifted({recorded}, service, host == 1 ? by : 0s).front().batch);
+    auto& attributes = *request.mutable_resource_spans(0)->mutable_resource()->mutable_attributes();
+    auto& name = *attributes.Add();
+    name.set_key("host.name");
+    name.mutable_value()->set_string_value("host-" + std::to_string(host));
+    attributes.SwapElements(0, attributes.size() - 1);
+    spread.back().batch = Batch::FromRequest(request).value();
+  }
+  return spread;
+}
+
+TEST(TraceAudit, FindsTheOneHostThatIsAheadOrBehind) {
+  for (const core::Duration by : {-350ms, 0ms, 1200ms}) {
+    for (const TraceAudit::Service& service : Audit(OnHosts(Shop(), "checkout", by), 0s).services) {
+      ASSERT_EQ(service.odd_hosts.size(), service.name == "checkout" && by != 0s ? 1U : 0U) << service.name;
+      if (service.odd_hosts.empty()) continue;
+      EXPECT_EQ(service.odd_hosts.front().name, "host-1");
+      EXPECT_LT(std::chrono::abs(service.odd_hosts.front().clock.ahead - by), 10ms);
+      EXPECT_LT(std::chrono::abs(service.clock.ahead), 10ms);
+    }
+  }
+}
+
 TEST(SpanRef, RegroupedSpansDecodeUnchanged) {
   const Recording shop = Shop();
   core::List<SpanRef> spans;
