@@ -27,6 +27,8 @@ std::string SettingsLine(const scenarios::SeedFile& file) {
   return (text.empty() ? "" : text + "\n") + LoadText(file);
 }
 
+constexpr std::uint64_t kOddsUpToEvents = 20'000;  // the odds take about 1,500 such runs
+
 // The effect of each part of a small cause. For a large cause, a hint to shrink it first.
 std::string Matters(const ExplainOptions& options, const Explanation& explanation) {
   const absl::StatusOr<scenarios::SeedFile> file = scenarios::ReadSeedFile(options.file);
@@ -58,6 +60,13 @@ int ExplainCommand(const ExplainOptions& options) {
   const bool has_odds = (experiment.protocol->efforts.spare_runs && run->is_seed_file) || options.odds_of_programs;
   CatchInterrupts();
   Progress progress(options.output.progress);
+  const Style style = StyleOf(options.output.color);
+  const auto tell = [&](const Explanation& told) {
+    if (options.output.json) return;
+    Print(lists_steps ? ExplanationText(told, options.output.verbose ? SIZE_MAX : kMostSteps, style)
+                      : ExplainedStory(told, false, style));
+    std::fflush(stdout);
+  };
   const ExplainHow how{.runs = has_odds ? options.odds : 0,
                        .jobs = options.jobs,
                        .stop = &StopRequested(),
@@ -66,7 +75,9 @@ int ExplainCommand(const ExplainOptions& options) {
                        .question = options.run.question,
                        .any_run = !run->is_seed_file,
                        .steps = lists_steps || options.output.json,
-                       .in_words = !options.output.json};
+                       .in_words = !options.output.json,
+                       .odds_up_to_events = options.odds_of_programs ? UINT64_MAX : kOddsUpToEvents,
+                       .before_odds = tell};
   absl::StatusOr<Explanation> explanation = Explain(experiment, run->seed, how);
   if (absl::IsFailedPrecondition(explanation.status()) && !run->recorded_violation.empty()) {
     if (const auto other = NearbyViolatingSeed(experiment, run->seed, run->recorded_violation, &StopRequested()))
@@ -84,9 +95,10 @@ int ExplainCommand(const ExplainOptions& options) {
     Print(ExplanationJson(*explanation));
     return code;
   }
-  const Style style = StyleOf(options.output.color);
-  Print(lists_steps ? ExplanationText(*explanation, options.output.verbose ? SIZE_MAX : kMostSteps, style)
-                    : ExplainedStory(*explanation, false, style));
+  Print(OddsText(*explanation));
+  const std::optional<sim::Violation>& violation = explanation->report.violation;
+  if (how.runs > 0 && how.question.empty() && violation && violation->event > how.odds_up_to_events)
+    Print("odds          those of so long a run take time: --odds 100 counts them\n");
   if (!stopped && run->is_seed_file && how.question.empty()) Print(Matters(options, *explanation));
   return code;
 }

@@ -79,7 +79,9 @@ class Explainer {
     } else {
       tell_ != nullptr ? TellPrograms() : TellProtocols();
     }
-    if (how_.runs > 0 && explains_violation() && last_ > 0 && sim::ExtraCostOf(told_.report) == 0) Fork();
+    if (how_.before_odds) how_.before_odds(told_);
+    const bool has_odds = how_.runs > 0 && explains_violation() && last_ > 0 && last_ <= how_.odds_up_to_events;
+    if (has_odds && sim::ExtraCostOf(told_.report) == 0) Fork();
     return std::move(told_);
   }
 

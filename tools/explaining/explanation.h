@@ -107,6 +107,9 @@ struct ExplainHow {
   bool in_words = false;     // steps and timeline have the facts of collectors in words (fact_phrases.h)
   bool seeks_causes = true;  // as in sim::RunExtras
   bool effects = true;       // the story tells the effects of its steps, for which the nodes' fields are followed
+  std::uint64_t odds_up_to_events = UINT64_MAX;  // a later violation gets no odds
+  // Gets the explanation as soon as it lacks only the odds, which take much longer than the rest.
+  std::function<void(const Explanation&)> before_odds{};
 };
 
 // A released name: sim::WordsOf for a line of a recording in the wording of commit 92c520c9.

@@ -1,6 +1,7 @@
 #include "tools/explaining/line_reader.h"
 
 #include <algorithm>
+#include <map>
 
 #include "sim/fault.h"
 
@@ -63,18 +64,30 @@ std::string LineReader::CutsFrom(const std::vector<Lane>& victims) const {
   const auto begin_of = [](const sim::Timeline::Cut& cut) { return cut.during.begin; };
   const auto cut = std::ranges::lower_bound(timeline_.cuts, event_, {}, begin_of);
   if (cut == timeline_.cuts.end() || cut->during.begin != event_) return "";
+  std::map<Lane, std::vector<Lane>> beyond;  // by victim
+  for (const Lane victim : victims) beyond[victim];
+  for (const auto& [from, to] : cut->links) {
+    if (const auto found = beyond.find(from); found != beyond.end() && story_.LaneOf(to) == to)
+      found->second.push_back(to);
+  }
+  std::erase_if(beyond, [](const auto& victim) { return victim.second.empty(); });
+  if (beyond.size() > kMostNamed) {
+    const std::vector<Lane>& others = beyond.begin()->second;
+    if (std::ranges::all_of(beyond, [&](const auto& victim) { return victim.second == others; }))
+      return "they cannot reach" +
+             (others.size() > kMostNamed ? " " + std::to_string(others.size()) + " others" : Names(others));
+    return std::to_string(cut->links.size()) + " links are cut";
+  }
   std::string text;
   for (const Lane victim : victims) {
-    std::vector<Lane> beyond;
-    for (const auto& [from, to] : cut->links) {
-      if (from == victim && story_.LaneOf(to) == to) beyond.push_back(to);
-    }
-    if (!beyond.empty()) text += (text.empty() ? "" : "; ") + story_.NameOf(victim) + " cannot reach" + Names(beyond);
+    if (beyond.contains(victim))
+      text += (text.empty() ? "" : "; ") + story_.NameOf(victim) + " cannot reach" + Names(beyond[victim]);
   }
   return text;
 }
 
 std::string LineReader::Names(const std::vector<Lane>& lanes) const {
+  if (const std::string group = story_.GroupName(lanes); !group.empty()) return " " + group;
   std::string names;
   for (const Lane lane : lanes) names += " " + story_.NameOf(lane);
   return names;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "absl/strings/str_cat.h"
 #include "invariants/consistency/check.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/wire_story.h"
@@ -15,10 +16,12 @@ namespace {
 
 std::string WithSubjects(const Story& story, const Line& line, const std::string& text) {
   if (line.kind == Kind::kFault || line.lanes.empty()) return text;
-  std::string subjects;
-  for (const Lane lane : line.lanes) {
-    if (!subjects.empty()) subjects += lane == line.lanes.back() ? " and " : ", ";
-    subjects += story.NameOf(lane);
+  std::string subjects = story.GroupName(line.lanes);
+  if (subjects.empty()) {
+    for (const Lane lane : line.lanes) {
+      if (!subjects.empty()) subjects += lane == line.lanes.back() ? " and " : ", ";
+      subjects += story.NameOf(lane);
+    }
   }
   return subjects + " " + (line.lanes.size() > 1 ? line.plural : text);
 }
@@ -57,6 +60,29 @@ Lane Story::LaneOf(std::uint32_t endpoint) const {
 
 std::string Story::NameOf(Lane lane) const {
   return lane < nodes ? NameOfNode(names, lane) : "c" + std::to_string(lane - nodes);
+}
+
+std::string Story::GroupName(std::vector<Lane> lanes) const {
+  constexpr std::size_t kExamples = 3;
+  if (lanes.size() <= kMostNamed) return "";
+  std::ranges::sort(lanes);
+  // The members of a cluster come first, and have no name but their number.
+  Lane members = 0;
+  while (members < nodes && (members >= names.size() || names[members].empty())) ++members;
+  const Lane all = lanes.back() < members ? members : lanes.back() < nodes ? nodes : 0;
+  if (lanes.size() == all) return absl::StrCat("all ", all, " nodes");
+  const auto some_of = [this](const std::vector<Lane>& some) {
+    std::string text;
+    for (std::size_t i = 0; i < some.size() && i < kExamples; ++i) text += (i > 0 ? ", " : "") + NameOf(some[i]);
+    return some.size() > kExamples ? text + ", …" : text;
+  };
+  if (all == 0) return absl::StrCat(lanes.size(), " nodes and clients (", some_of(lanes), ")");
+  std::vector<Lane> rest;
+  for (Lane lane = 0; lane < all; ++lane) {
+    if (!std::ranges::binary_search(lanes, lane)) rest.push_back(lane);
+  }
+  return absl::StrCat(lanes.size(), " of ", all, " nodes (",
+                      rest.size() < lanes.size() ? "all but " + some_of(rest) : some_of(lanes), ")");
 }
 
 std::string Story::Sentence(const Line& line) const {

@@ -124,6 +124,7 @@ inline bool IsArrival(const Line& line) { return line.kind == Kind::kResult || l
 inline bool IsLoss(const Line& line) { return line.kind == Kind::kLoss || (line.kind == Kind::kSpan && line.failed); }
 
 inline constexpr std::size_t kFewSettings = 6;  // more than these say nothing about a cause
+inline constexpr std::size_t kMostNamed = 7;    // more nodes than these are named as a group
 inline constexpr std::size_t kUsualLines = 26, kAllRanked = SIZE_MAX - 1, kAllLines = SIZE_MAX;
 
 struct Story {
@@ -143,6 +144,8 @@ struct Story {
 
   [[nodiscard]] Lane LaneOf(std::uint32_t endpoint) const;
   [[nodiscard]] std::string NameOf(Lane lane) const;
+  // "43 of 50 nodes (all but n13, n23, n24, …)". Empty if the lanes are few enough to name each.
+  [[nodiscard]] std::string GroupName(std::vector<Lane> lanes) const;
   // "n0 and n1 lose power", with its remark.
   [[nodiscard]] std::string Sentence(const Line& line) const;
   // The same without a log line's own time.

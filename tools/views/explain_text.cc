@@ -158,20 +158,6 @@ std::string After(const Explanation& explanation, const Odds& odds) {
          Readable(WithNodeNames(odds.what, explanation.report.node_names));
 }
 
-std::string OddsText(const Explanation& explanation) {
-  if (explanation.odds.empty()) return "";
-  std::string text =
-      "odds          probability of the same violation when everything after this event is re-randomised (" +
-      Grouped(explanation.runs) + " runs)\n";
-  std::optional<std::uint64_t> last;
-  for (const Odds& odds : explanation.odds) {
-    if (last == odds.violated) continue;  // as before
-    last = odds.violated;
-    text += "  " + WholePercent(odds.violated, explanation.runs) + "  " + After(explanation, odds) + "\n";
-  }
-  return text;
-}
-
 std::string BeliefsText(const Explanation& explanation, bool whole) {
   std::string text;
   for (const auto& [node, fields] : explanation.beliefs) {
@@ -410,6 +396,20 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
   }
   out.EndObject();
   return out.Take() + "\n";
+}
+
+std::string OddsText(const Explanation& explanation) {
+  if (explanation.odds.empty()) return "";
+  std::string text =
+      "odds          probability of the same violation when everything after this event is re-randomised (" +
+      Grouped(explanation.runs) + " runs)\n";
+  std::optional<std::uint64_t> last;
+  for (const Odds& odds : explanation.odds) {
+    if (last == odds.violated) continue;  // as before
+    last = odds.violated;
+    text += "  " + WholePercent(odds.violated, explanation.runs) + "  " + After(explanation, odds) + "\n";
+  }
+  return text;
 }
 
 std::string ExplainedStory(const Explanation& explanation, bool verbose, const Style& style) {

@@ -32,4 +32,7 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
 std::string ExplainedStory(const Explanation& explanation, bool verbose, const Style& style);
 std::string ExplanationJson(const Explanation& explanation);
 
+// The end of the texts above; empty without odds.
+std::string OddsText(const Explanation& explanation);
+
 }  // namespace tools
