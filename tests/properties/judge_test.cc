@@ -75,6 +75,14 @@ RC_GTEST_PROP(Judge, NeverConvictsACorrectProtocolAndNamesTheSettingInItsWay, ()
   RC_ASSERT(alarm == std::string());
 }
 
+TEST(Judge, NamesALossyLinkBesideATypedTimeToSettle) {
+  const Setting lossy{{"cluster.protocol=batch_collectors", "cluster.config.wait=250ms",
+                       "cluster.network.base_latency=20ms", "cluster.network.corrupt=20%", "run.settle=2s"}};
+  TypedScenario scenario{.settings = {lossy}};
+  scenario.seed = 794;
+  EXPECT_EQ(FalseAlarmIn(scenario), "");
+}
+
 TEST(Judge, NamesAShortElectionTimeoutAlthoughTheClientsTimeOutToo) {
   const Setting slow_disk{{"cluster.protocol=raft", "cluster.disk.sync_latency=3s"}};
   EXPECT_EQ(FalseAlarmIn({.settings = {slow_disk}}), "");

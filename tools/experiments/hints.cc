@@ -79,16 +79,20 @@ class ControlRuns {
         return false;  // most failures have another cause
       }
     }
-    return std::ranges::none_of(passed, [&](std::uint64_t seed) {
+    const bool breaks_none = std::ranges::none_of(passed, [&](std::uint64_t seed) {
       return StillFails({&risk, 1}, RunControl(Cured(harmless), seed));
     });
+    return breaks_none && events_left_ > 0;
   }
 
   // Longer timeouts need more time to settle, which must not hide the cure of a violation.
   [[nodiscard]] Experiment Cured(std::span<const RiskySetting> risks) const {
     Experiment cured = experiment_;
     for (const RiskySetting& risk : risks) risk.cure(cured);
-    cured.scenario.plan.settles_until_done |= report_.violation.has_value();
+    sim::Plan& plan = cured.scenario.plan;
+    if (!report_.violation || plan.settles_until_done) return cured;
+    plan.settles_until_done = true;
+    plan.follows_progress = false;  // its phase without loss would cure every seed, also those that keep the setting
     return cured;
   }
 
@@ -116,14 +120,18 @@ class ControlRuns {
   [[nodiscard]] sim::Report RunControl(Experiment experiment, std::uint64_t seed) const {
     constexpr std::uint64_t kFewestEvents = 2'000'000;
     sim::Plan& plan = experiment.scenario.plan;
-    plan.max_events = std::max(plan.max_events, kFewestEvents);
+    if (events_left_ == 0) return {};
+    plan.max_events = std::min(std::max(plan.max_events, kFewestEvents), events_left_);
     const RunRequest control{.seed = seed, .stop = request_.stop, .extras = {.seeks_causes = false}};
-    return Run(experiment, control).value_or(sim::Report{});
+    sim::Report report = Run(experiment, control).value_or(sim::Report{});
+    events_left_ -= std::min(events_left_, report.events);
+    return report;
   }
 
   const Experiment& experiment_;
   const RunRequest& request_;
   const sim::Report& report_;
+  mutable std::uint64_t events_left_ = 10'000'000;  // the verdict waits for these runs, so they get only a few seconds
 };
 
 }  // namespace
