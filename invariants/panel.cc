@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "invariants/invariant.h"
+#include "protocols/core/facts/account_facts.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/read_facts.h"
@@ -63,7 +64,8 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::DecisionsCached>(tag)) return "no tier has a decision cache";
   if (IsOf<facts::SpanAdjusted>(tag)) return "no tier adjusts clocks";
   if (IsOf<facts::WorkloadChosen>(tag)) return "it belongs to another workload.model";
-  if (IsOf<facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted>(tag))
+  if (IsOf<facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted, facts::PartialTracesCounted,
+           facts::DuplicatesCounted>(tag))
     return "`expect` sets no such limit";
   return "no node announces " + std::string(name);
 }

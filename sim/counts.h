@@ -3,10 +3,12 @@
 
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 
@@ -29,6 +31,24 @@ struct TraceCounts {
   std::uint64_t decided_too_early = 0;
 };
 
+// Spans by the place of their loss (a tier, "application" or "cluster"), and by its reason.
+using SpanLosses = std::map<std::pair<std::string, std::string>, std::uint64_t>;
+
+// The fate of each distinct span on its way to the backend, whatever its senders believe. It is in exactly one of the
+// first four fields.
+struct SpanAccount {
+  std::uint64_t stored = 0;  // on at least one node
+  std::uint64_t sampled_out = 0;
+  std::uint64_t in_flight = 0;
+  SpanLosses lost{};
+  std::uint64_t acknowledged_lost = 0;  // of SpanCounts::lost, the spans that their application was told are safe
+  std::uint64_t duplicated = 0;         // spans that the backend received more often than they were emitted
+  std::uint64_t extra_copies = 0;       // of those spans
+  bool ended_at_first_loss = false;     // of an acknowledged span, so more may be lost
+  // Subjects for a story: one of the duplicated spans, and a lost span of a partial trace.
+  std::optional<core::Fingerprint> a_duplicate{}, a_missing_part{};
+};
+
 struct SpanCounts {
   std::uint64_t read = 0;        // spans in the input, repeats included
   std::uint64_t traces = 0;      // distinct trace ids emitted
@@ -42,10 +62,11 @@ struct SpanCounts {
   // Distinct spans that will never reach one of their destinations, and their traces. Sampling loses no span.
   std::uint64_t lost = 0;
   std::uint64_t incomplete_traces = 0;
-  std::uint64_t children = 0;        // spans whose parent is in the run
-  std::uint64_t early_children = 0;  // of those, the ones that are stamped before their parent
-  core::Duration most_early{};       // the largest such difference
-  TraceCounts fates{};               // without tiers
+  std::uint64_t children = 0;            // spans whose parent is in the run
+  std::uint64_t early_children = 0;      // of those, the ones that are stamped before their parent
+  core::Duration most_early{};           // the largest such difference
+  TraceCounts fates{};                   // without tiers
+  std::optional<SpanAccount> account{};  // unset for programs
 };
 
 // The fate of the distinct spans on their way through the tiers to one destination. Each span is counted once.
@@ -54,7 +75,7 @@ struct DestinationCounts {
   std::uint64_t stored = 0;
   std::uint64_t sampled_out = 0;
   std::uint64_t in_flight = 0;
-  std::map<std::pair<std::string, std::string>, std::uint64_t> lost;  // by tier, or "application", and by reason
+  SpanLosses lost;
 };
 
 struct TierCounts {

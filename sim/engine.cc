@@ -50,7 +50,7 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       chooser_(seed),
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
       scheduler_(plan_->schedule, shape.nodes, chooser_),
-      callers_(plan_->normal_gap.value_or(plan_->patience), shape.nodes, plan_->workload.clients),
+      callers_(OutageRule::Of(*plan_), shape.nodes, plan_->workload.clients),
       lag_(plan_->patience, shape.nodes),
       inboxes_(shape.nodes),
       clients_(*plan_, plan_->servers ? plan_->servers->nodes : shape.members),
@@ -77,9 +77,33 @@ Engine::~Engine() = default;
   const Network::Flight flight = physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
     scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
   });
+  if (core::Rarely(flight.outcome == Network::Flight::Outcome::kLost))
+    callers_.outages.LostPacket(from, to, physics_.now);
   const bool is_cut = core::Rarely(flight.outcome == Network::Flight::Outcome::kUndecided) &&
                       physics_.network.CutPlainly(from, to, physics_.effects);
   return is_cut ? Network::Flight{0, Network::Flight::Outcome::kLost} : flight;
+}
+
+Engine::Passage Engine::CheckPassage(const Event& event, std::uint32_t from, std::uint32_t to, std::uint32_t number) {
+  using Step = Network::Retransmission::Step;
+  Network& network = physics_.network;
+  if (from == to) {
+    if (number == physics_.disks[to].boot()) return Passage::kArrives;
+    ++network.counts().dead;  // it was in the memory of a process that has crashed
+    return Passage::kKilled;
+  }
+  if (!network.watches_arrivals() || serving_) return Passage::kArrives;
+  const Network::Retransmission again = network.Retransmit(from, to, number, physics_.now, chooser_, physics_.effects);
+  if (again.is_unlucky) callers_.outages.LostPacket(from, to, physics_.now);
+  if (again.step == Step::kGivenUp) return Passage::kKilled;
+  core::TrueTime until = again.until;
+  if (again.step == Step::kNone) {
+    const auto arrival = network.Arrive(from, to, again.number, physics_.now, physics_.effects, &until);
+    if (arrival == Network::Arrival::kArrives) return Passage::kArrives;
+    if (arrival == Network::Arrival::kKilled) return Passage::kKilled;
+  }
+  Push(until, static_cast<EventKind>(event.kind), event.slot, event.to);
+  return Passage::kHeld;
 }
 
 core::Duration Engine::DrawTimer(std::uint32_t node, core::Between after) {
@@ -152,7 +176,8 @@ void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
   control.Tell(facts::kNobody, facts::TimeToSettle{plan_->settle_needed, plan_->settle});
   TellIfCalm(control);
   if (!plan_->tiers.empty()) control.Tell(facts::kNobody, facts::BehindTiers{});
-  if (plan_->max_dropped) control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion});
+  if (plan_->max_dropped)
+    control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion, plan_->awaits_late_spans});
   if (plan_->max_clock_skew) control.Tell(facts::kNobody, facts::SkewAllowed{*plan_->max_clock_skew});
 }
 
@@ -224,8 +249,12 @@ std::uint64_t Engine::Losses() const {
 // Packets pile up for as long as a fault holds them back, whatever the protocol does. The default allows for them.
 std::uint64_t Engine::MostPending() const {
   constexpr std::uint64_t kMostPerEndpoint = 5'000;
+  // In ZooKeeper's election, each of n members tells all others whenever it changes its vote, about ln n times.
+  constexpr std::uint64_t kMostPerLink = 16;
   if (plan_->max_pending != 0) return plan_->max_pending;
-  std::uint64_t most = kMostPerEndpoint * (4 + physics_.network.endpoints()) + put_in_line_;
+  const std::uint64_t links = std::uint64_t{physics_.members} * physics_.members;
+  std::uint64_t most =
+      std::max(kMostPerEndpoint * (4 + physics_.network.endpoints()), kMostPerLink * links) + put_in_line_;
   const std::vector<const FaultKind*>& kinds = FaultKinds();
   for (std::size_t kind = 0; kind < kinds.size(); ++kind)
     most += kinds[kind]->traits.holds_packets ? physics_.effects[kind] : 0;
@@ -261,7 +290,12 @@ facts::Vitals Engine::VitalsWith(std::size_t pending) const {
 ServiceReport Engine::service() const {
   ServiceReport report = callers_.service.Measured(physics_.now);
   report.answer = AnswerOf(*plan_).longest;
-  if (requests().sent > 0 && requests().answered == 0) report.unserved = report.waited;  // however short the run was
+  callers_.outages.Measure(physics_.now, report);
+  if (requests().sent > 0 && requests().answered == 0) {  // however short the run was, and whatever lost the requests
+    report.unserved = report.storm;
+    report.longest = now();
+    report.longest_from = {};
+  }
   return report;
 }
 
@@ -468,6 +502,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   ReadOwnStates(control);
   const std::uint64_t effects = physics_.effects[active.kind];
   BeginFault(*plan_, active, physics_, chooser_);
+  callers_.outages.FaultBegan(physics_.now);
   fault_effects_.Began(active, effects, physics_.effects);
   clients_.NoteFaultChange();
   EndCalm(control);
@@ -477,7 +512,12 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   digest_.Absorb(active.window.nodes);
   RecordFault(Entry::Kind::kFaultBegins, active, control);
   GoOn(event.slot, control);
-  if (FollowsLeader(active.window.targets)) FollowLeader(event.slot, control);
+  if (FollowsLeader(active.window.targets)) {
+    FollowLeader(event.slot, control);
+  } else if (PlaceOf(*FaultKinds()[active.kind], active.window.params) == kCurrentLeader) {
+    active.has_victims = true;  // only the other end of their links moves
+    FollowLeader(event.slot, control);
+  }
   return true;
 }
 
@@ -497,7 +537,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   active.moves = false;
   if (!active.begun) return false;
   FollowLeader(event.slot, control);
-  const auto& victims = active.window.nodes;
+  const auto& victims = FollowsLeader(active.window.targets) ? active.window.nodes : active.others;
   const std::optional<std::uint32_t> leader = physics_.roles.leader;
   if (!leader || std::find(victims.begin(), victims.end(), core::NodeId{*leader}) != victims.end()) return false;
   ReadOwnStates(control);
@@ -631,6 +671,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   settling_ = true;
   core_ = ChooseCore(plan_->core, physics_, chooser_);
   clients_.EndStorm(!core_.empty());
+  callers_.outages.EndStorm(physics_.now);
   if (callers_.meter) callers_.meter->EndStorm(core_, physics_.now);
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     if (physics_.processes[node].frozen && physics_.processes[node].pauses > 0) DropLine(node, control);  // never read

@@ -222,6 +222,9 @@ class Engine {
   // The caller then stores the content at `slot`.
   Network::Flight SendPlainly(std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t slot,
                               std::uint32_t about);
+  // Whether a packet at the end of its link arrives. A held packet is scheduled again.
+  enum class Passage : std::uint8_t { kArrives, kKilled, kHeld };
+  Passage CheckPassage(const Event& event, std::uint32_t from, std::uint32_t to, std::uint32_t number);
   // The length of a timer, with its slack.
   core::Duration DrawTimer(std::uint32_t node, core::Between after);
   [[gnu::always_inline]] void Absorb(const Event& event, std::uint32_t about) {

@@ -178,6 +178,7 @@ void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& 
   changed_at_ = physics_.now;
   physics_.roles.Crashed(node);
   callers_.Crashed(node, physics_.now);
+  physics_.network.CloseConnections(node);
   physics_.processes[node].start_due = physics_.processes[node].reading = false;
   DropLine(node, control);
   control.Tell(core::NodeId{node}, facts::Crashed{});

@@ -115,7 +115,6 @@ void ReadParameters(ActiveFault& active, const Physics& physics) {
   active.values.clear();
   for (const FaultParameter& parameter : FaultKinds()[active.kind]->parameters) {
     const std::string_view text = TextOf(parameter, active.window.params);
-    if (parameter.form == Form::kPlace && text != kAnyPlace) active.others = NodesAt(text, physics);
     if (parameter.form == Form::kMessage && text != kAnyMessage) active.message = physics.network.FindMessage(text);
     active.values.push_back(ValueOf(parameter, text).value());
   }
@@ -274,6 +273,12 @@ absl::Status CheckPlaces(const FaultKind& kind, const std::vector<core::Paramete
   return absl::OkStatus();
 }
 
+std::optional<std::string_view> PlaceOf(const FaultKind& kind, const std::vector<core::Parameter>& params) {
+  const auto parameter = std::ranges::find(kind.parameters, Form::kPlace, &FaultParameter::form);
+  if (parameter == kind.parameters.end() || TextOf(*parameter, params) == kAnyPlace) return std::nullopt;
+  return TextOf(*parameter, params);
+}
+
 std::optional<core::Parameter> SettingOf(const FaultKind& kind, const std::vector<core::Parameter>& params) {
   for (const FaultParameter& parameter : kind.parameters) {
     const std::string text(TextOf(parameter, params));
@@ -423,12 +428,17 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
 
 void AimFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser) {
   ReadParameters(active, physics);
-  if (active.has_victims || (plan.windows && active.window.targets.empty())) return;
-  active.window.nodes.clear();
-  FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
-  const std::vector<std::string>& targets = plan.windows ? active.window.targets : plan.faults[active.place].targets;
-  for (const std::string& target : targets) AddVictims(target, scope);
-  if (targets.empty()) AddVictims(FaultKinds()[active.kind]->targets, scope);
+  if (!active.has_victims && (!plan.windows || !active.window.targets.empty())) {
+    active.window.nodes.clear();
+    FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
+    const std::vector<std::string>& targets = plan.windows ? active.window.targets : plan.faults[active.place].targets;
+    for (const std::string& target : targets) AddVictims(target, plan.services, scope);
+    if (targets.empty()) AddVictims(FaultKinds()[active.kind]->targets, scope);
+  }
+  if (const std::optional<std::string_view> place = PlaceOf(*FaultKinds()[active.kind], active.window.params)) {
+    FaultScope scope(physics, active, FaultScope::Act::kOthers, chooser);
+    active.others = OthersAt(*place, plan.services, scope);
+  }
 }
 
 void BeginFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser) {

@@ -34,7 +34,7 @@ struct FaultParameter {
     kCount,     // "3" or "2..10"
     kFlag,      // "true" or "false"
     kWord,      // one of `limits`
-    kPlace,     // "n0" or "zone:west": the other end of a link; "all": any endpoint
+    kPlace,     // a target, such as "n0" or "leader": the other end of a link; "all": any endpoint
     kSetting,   // "election_timeout=1s..2s": a parameter of the protocol
     kMessage,   // "Vote": one of the protocol's types of messages; "all": any packet
     kText,      // a name or a pattern that the programs of the scenario give a meaning
@@ -98,7 +98,7 @@ struct ActiveFault {
 // The context that a kind receives at both ends of a window and at its ticks.
 class FaultScope {
  public:
-  enum class Act : std::uint8_t { kVictims, kBegin, kEnd, kSchedule, kTick, kQuiet };
+  enum class Act : std::uint8_t { kVictims, kBegin, kEnd, kSchedule, kTick, kQuiet, kOthers };
   FaultScope(Physics& physics, ActiveFault& active, Act act, core::Chooser& chooser)
       : physics(physics), active(active), act_(act), chooser_(chooser) {}
 
@@ -242,6 +242,9 @@ absl::Status CheckParameters(const FaultKind& kind, const std::vector<core::Para
 absl::Status CheckPlaces(const FaultKind& kind, const std::vector<core::Parameter>& params, std::uint32_t members,
                          const std::vector<RegionPlan>& regions, const std::vector<TierPlan>& tiers = {});
 
+// The target that the kind's kPlace parameter names; none: it has no such parameter, or any endpoint will do.
+std::optional<std::string_view> PlaceOf(const FaultKind& kind, const std::vector<core::Parameter>& params);
+
 // The key and value of the kSetting parameter, such as "election_timeout=1s..2s"; nullopt: the kind has none.
 std::optional<core::Parameter> SettingOf(const FaultKind& kind, const std::vector<core::Parameter>& params);
 
@@ -286,7 +289,7 @@ Links LinksOfVictims(const FaultScope& scope, std::size_t direction, std::size_t
 inline constexpr std::string_view kAnyPlace = "all";
 inline constexpr FaultParameter kWithParameter{
     "with", FaultParameter::Form::kPlace, kAnyPlace,
-    "only links between the victims and this node or region, such as n0 or zone:eu"};
+    "only links between the victims and this target, such as n0, leader or zone:eu"};
 // Restricts FaultScope::Interfere to one type of message.
 inline constexpr std::string_view kAnyMessage = "all";
 inline constexpr FaultParameter kMessageParameter{"message", FaultParameter::Form::kMessage, kAnyMessage,

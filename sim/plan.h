@@ -65,6 +65,7 @@ struct LinkPlan {
   std::uint64_t bandwidth = 0;  // bytes per second; 0: a packet takes no time to send
   std::uint32_t queue = 0;      // with a bandwidth: the most packets waiting or being sent; 0: no limit
   Overflow overflow = Overflow::kTail;
+  bool tcp = false;  // a lost packet is sent again; see model/network_tcp.cc
 
   bool operator==(const LinkPlan&) const = default;
 };
@@ -319,7 +320,7 @@ struct Plan {
   // Removing a window changes neither the draws of the others nor their numbers in the digest.
   bool independent_windows = false;
   bool knows_convergence = true;               // time_bounds.h can tell how soon the nodes must agree
-  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: `patience`
+  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: see outages.h
   struct Servers {
     std::uint32_t first = 0;
     std::uint32_t nodes = 0;
@@ -336,6 +337,10 @@ struct Plan {
   bool needs_effect = true;
   bool violates_in_some_run = false;   // a campaign must show `violates`, and a single run need not
   std::vector<std::string> without{};  // invariants that are not judged
+  std::optional<Ratio> max_partial_traces{}, max_duplicated{};  // from the scenario's `expect`; unset: no limit
+  bool awaits_late_spans = true;  // false for a seed file from before 0.4.0; see facts::LossesAllowed
+  // By node number, if a fault names a service: the applications' names, and empty names for all other nodes.
+  std::vector<std::string> services{};
 };
 
 }  // namespace sim

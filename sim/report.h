@@ -100,11 +100,12 @@ struct MessageCounts {
   std::uint64_t delivered = 0;
   std::uint64_t lost = 0;  // by the links' own loss
   std::uint64_t duplicated = 0;
-  std::uint64_t cut = 0;         // by a partition
-  std::uint64_t dead = 0;        // arrived at a node that was down
-  std::uint64_t corrupted = 0;   // rejected for a wrong checksum
-  std::uint64_t overflowed = 0;  // dropped by a full queue
-  std::uint64_t held_back = 0;   // waited at their sender because the queue was full
+  std::uint64_t cut = 0;            // by a partition
+  std::uint64_t dead = 0;           // arrived at a node that was down
+  std::uint64_t corrupted = 0;      // rejected for a wrong checksum
+  std::uint64_t overflowed = 0;     // dropped by a full queue
+  std::uint64_t held_back = 0;      // waited at their sender because the queue was full
+  std::uint64_t retransmitted = 0;  // of those sent, the ones that TCP repeated
 };
 
 struct DiskCounts {
@@ -124,13 +125,23 @@ struct RequestCounts {
   std::uint64_t timed_out = 0;
 };
 
-// When clients were served; see service.h.
+// When callers were served; see outages.h.
 struct ServiceReport {
-  core::Duration waited{};        // total time in which at least one client waited for an answer
-  core::Duration longest{};       // the longest gap: a client was waiting and none was served
-  core::Duration longest_from{};  // when that gap began
-  core::Duration unserved{};      // the sum of all gaps longer than the protocol's longest timeout
-  core::Duration answer{};        // the longest fault-free round trip between nodes: two packets and two syncs
+  core::Duration waited{};             // total time in which at least one caller waited for an answer
+  core::Duration longest{};            // the longest outage; 0: there was none
+  core::Duration longest_from{};       // when that outage began
+  core::Duration unserved{};           // the time of all outages within the storm
+  core::Duration answer{};             // the longest fault-free round trip between nodes: two packets and two syncs
+  core::Duration storm{};              // as far as the run got
+  core::Duration threshold{};          // a period up to this long is no outage
+  std::uint64_t excused_timeouts = 0;  // of clients: a packet that a link lost by chance explains them
+  core::Duration slow_start{};         // the time of the first answer, if callers had to wait for it before any fault
+
+  // The share of the storm without an outage, rounded down.
+  [[nodiscard]] std::uint32_t available_per_billion() const {
+    if (storm <= core::Duration{}) return Ratio::kBillion;
+    return static_cast<std::uint32_t>(__int128{Ratio::kBillion} * (storm - unserved).count() / storm.count());
+  }
 };
 
 // The work that the cluster completed, and its cost; see meter.h.
@@ -140,10 +151,8 @@ struct Effort {
   std::uint64_t bytes = 0;     // of those messages, including IP and TCP headers
   core::Duration patience{};   // the protocol's longest timeout
   core::Duration storm{};
-  // A lapse is a period in which a request is pending and nothing is committed or answered. The cluster counts as
-  // unavailable during each lapse that is longer than `patience`.
-  core::Duration unavailable{};    // the sum of those lapses during the storm
-  core::Duration longest_lapse{};  // the longest of them
+  core::Duration unavailable{};    // as ServiceReport::unserved
+  core::Duration longest_lapse{};  // as ServiceReport::longest
   std::uint32_t waiting = 0;       // clients and applications, at the end
   // Two times from the end of the storm: until a node acknowledges (and so has committed) a request sent after the
   // storm, and until every core node has applied it. Unset: this did not happen before the run ended.

@@ -5,6 +5,7 @@
 #include <set>
 #include <string>
 
+#include "protocols/core/quorum.h"
 #include "sim/fault_notes.h"
 #include "sim/node_crash.h"
 #include "sim/observers/breakpoint.h"
@@ -91,7 +92,7 @@ std::vector<CoverageCell> ReportCoverage(const Physics& physics) {
   return cells;
 }
 
-void ReportDisks(const Physics& physics, bool coreless, Report& report) {
+void ReportDisks(const Physics& physics, const Plan& plan, bool coreless, Report& report) {
   const auto add = [&report](const Disk& disk) {
     const DiskCounts& counts = disk.counts();
     report.disk.syncs += counts.syncs;
@@ -107,6 +108,10 @@ void ReportDisks(const Physics& physics, bool coreless, Report& report) {
   for (const Process& process : physics.processes) report.halted += process.halted;
   if (!coreless) return;
   report.excused = physics.owes_service ? "no service is owed without the disks of" : "no majority has an intact disk:";
+  if (!physics.owes_service && !plan.elects && physics.quorum > core::Majority(physics.members)) {
+    report.excused = core::Texts("with these settings, ", physics.quorum, " of ", physics.members,
+                                 " disks must be intact, to keep each write and to acknowledge new ones; damaged:");
+  }
   for (std::uint32_t node = 0; node < physics.members; ++node) {
     if (!physics.Sound(node)) report.excused += " n" + std::to_string(node);
   }
@@ -135,7 +140,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.events = engine.events();
   report.simulated = engine.now();
   report.messages = physics.network.counts();
-  ReportDisks(physics, engine.coreless(), report);
+  ReportDisks(physics, plan, engine.coreless(), report);
   if (plan.workload.clients > 0) report.requests = engine.requests();
   if (plan.workload.clients > 0 || plan.ask_again != core::Duration{}) report.service = engine.service();
   report.faults = ReportFaults(engine.windows(), physics);

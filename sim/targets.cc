@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "absl/strings/str_cat.h"
@@ -152,7 +153,7 @@ constexpr std::array kRoleTargets{
 
 constexpr std::string_view kZone = "zone:";
 
-std::optional<std::uint32_t> PlaceOf(std::string_view zone, const std::vector<std::string>& zones) {
+std::optional<std::uint32_t> RegionOf(std::string_view zone, const std::vector<std::string>& zones) {
   const auto found = std::find(zones.begin(), zones.end(), zone);
   if (found == zones.end()) return std::nullopt;
   return static_cast<std::uint32_t>(found - zones.begin());
@@ -201,6 +202,8 @@ std::vector<Target> Targets() {
   for (const RoleTarget& role : kRoleTargets) targets.push_back(role.target);
   targets.push_back(
       {"state:NAME", "a member in that state, if its protocol lists states in `list protocols --verbose`"});
+  targets.push_back(
+      {"service:NAME", "the application of that recorded service; a generated one is service-0, service-1, …"});
   targets.push_back({"zone:NAME", "all members of the region of that name"});
   targets.push_back(
       {"tier:NAME",
@@ -217,7 +220,8 @@ absl::Status CheckTarget(std::string_view target, std::uint32_t members, const s
     return absl::InvalidArgumentError(
         absl::StrCat("no node ", std::string(target), " in this cluster: it has n0 to n", members - 1));
   }
-  if (node >= 0 || FindRole(target) != nullptr || StateOfTarget(target)) return absl::OkStatus();
+  if (node >= 0 || FindRole(target) != nullptr || StateOfTarget(target) || ServiceOfTarget(target))
+    return absl::OkStatus();
   if (target.starts_with(kZone)) {
     const std::string_view name = target.substr(kZone.size());
     if (std::any_of(regions.begin(), regions.end(), [&](const RegionPlan& r) { return r.name == name; })) {
@@ -232,16 +236,16 @@ absl::Status CheckTarget(std::string_view target, std::uint32_t members, const s
   }
   std::string words;
   for (const RoleTarget& role : kRoleTargets) absl::StrAppend(&words, std::string(role.target.name), ", ");
-  return absl::InvalidArgumentError(absl::StrCat("no target \"", std::string(target), "\": want ", words,
-                                                 "a region like zone:west or a node like n2"));
+  return absl::InvalidArgumentError(
+      absl::StrCat("no target \"", std::string(target), "\": want ", words,
+                   "a service like service:checkout, a region like zone:west or a node like n2"));
 }
 
 absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions,
                         const std::vector<TierPlan>& tiers) {
-  if (place.starts_with(kTier) && !place.ends_with(kAnyOfTier)) return CheckTier(place, tiers);
-  if (NodeNumber(place) >= 0 || place.starts_with(kZone)) return CheckTarget(place, members, regions, tiers);
-  return absl::InvalidArgumentError(
-      absl::StrCat("want one node like n0 or one region like zone:west, got \"", std::string(place), "\""));
+  if (!ServiceOfTarget(place) && place.find_first_of(" ,;") != place.npos)
+    return absl::InvalidArgumentError(absl::StrCat("want one target, got \"", std::string(place), "\""));
+  return CheckTarget(place, members, regions, tiers);
 }
 
 core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics) {
@@ -249,7 +253,7 @@ core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics)
   core::List<core::NodeId> nodes;
   for (const Node node : TierNodes(place, physics.tiers)) nodes.push_back(core::NodeId{node});
   if (!nodes.empty()) return nodes;
-  const std::optional<std::uint32_t> region = PlaceOf(place.substr(kZone.size()), physics.zones);
+  const std::optional<std::uint32_t> region = RegionOf(place.substr(kZone.size()), physics.zones);
   for (Node node = 0; node < physics.members; ++node) {
     if (physics.network.region(node) == region) nodes.push_back(core::NodeId{node});
   }
@@ -268,7 +272,7 @@ std::optional<std::string> StateOfTarget(std::string_view target) {
 void AddVictims(std::string_view target, FaultScope& scope) {
   if (const int node = NodeNumber(target); node >= 0) return Add(static_cast<Node>(node), scope);
   if (target.starts_with(kZone)) {
-    return AddRegion(*PlaceOf(target.substr(kZone.size()), scope.physics.zones), scope);
+    return AddRegion(*RegionOf(target.substr(kZone.size()), scope.physics.zones), scope);
   }
   if (target.starts_with(kTier)) {
     const core::List<Node> nodes = TierNodes(target, scope.physics.tiers);
@@ -278,7 +282,35 @@ void AddVictims(std::string_view target, FaultScope& scope) {
     const std::vector<OwnStates::OfNode>& nodes = scope.physics.own_states.nodes;
     return AddOneThat([&](Node node) { return !nodes.empty() && nodes[node].state == *state; }, scope);
   }
-  FindRole(target)->add(scope);
+  if (const RoleTarget* role = FindRole(target)) role->add(scope);
+}
+
+void AddVictims(std::string_view target, const std::vector<std::string>& services, FaultScope& scope) {
+  const std::optional<std::string_view> service = ServiceOfTarget(target);
+  if (!service) return AddVictims(target, scope);
+  for (Node node = 0; node < services.size(); ++node) {
+    if (services[node] == *service) Add(node, scope);
+  }
+}
+
+core::List<core::NodeId> OthersAt(std::string_view place, const std::vector<std::string>& services, FaultScope& scope) {
+  constexpr int kMostDraws = 32;  // for a role that a victim may have too
+  core::List<core::NodeId>& nodes = scope.active.window.nodes;
+  core::List<core::NodeId> victims = std::exchange(nodes, {});
+  const auto is_victim = [&](core::NodeId node) { return std::ranges::count(victims, node) > 0; };
+  for (int draws = 0; draws < kMostDraws && std::ranges::all_of(nodes, is_victim); ++draws) {
+    nodes.clear();
+    AddVictims(place, services, scope);
+  }
+  // An empty list would stand for all endpoints. A node has no link to itself.
+  if (nodes.empty() && !victims.empty()) nodes.push_back(victims.front());
+  return std::exchange(nodes, std::move(victims));
+}
+
+std::optional<std::string_view> ServiceOfTarget(std::string_view target) {
+  constexpr std::string_view kPrefix = "service:", kGenerated = "service-";
+  if (target.starts_with(kPrefix)) return target.substr(kPrefix.size());
+  return target.starts_with(kGenerated) ? std::optional(target) : std::nullopt;
 }
 
 }  // namespace sim

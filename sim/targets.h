@@ -27,9 +27,10 @@ std::vector<Target> Targets();
 absl::Status CheckTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions,
                          const std::vector<TierPlan>& tiers = {});
 
-// The same for a place, which must be a node or a region and cannot be a role.
+// The same for a place: the other end of a link.
 absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions,
                         const std::vector<TierPlan>& tiers = {});
+// Only for a node, a region or a tier.
 core::List<core::NodeId> NodesAt(std::string_view place, const Physics& physics);
 
 // Whether a fault with these targets moves when another node is elected.
@@ -42,5 +43,13 @@ std::optional<std::string> StateOfTarget(std::string_view target);
 
 // Resolves the target now and adds its nodes to the window's victims, without duplicates.
 void AddVictims(std::string_view target, FaultScope& scope);
+// The same for a target that may name one of Plan::services.
+void AddVictims(std::string_view target, const std::vector<std::string>& services, FaultScope& scope);
+// The other ends of the victims' links, never empty. A role is given to a node other than the victims, if it can be.
+core::List<core::NodeId> OthersAt(std::string_view place, const std::vector<std::string>& services, FaultScope& scope);
+
+// The "checkout" of "service:checkout"; none for any other target. CheckTarget accepts every name, since it has read no
+// traces. A generated service, such as "service-1", needs no prefix.
+std::optional<std::string_view> ServiceOfTarget(std::string_view target);
 
 }  // namespace sim

@@ -66,19 +66,23 @@ class Transport {
 
   std::size_t size() const { return messages.size() + requests.size() + replies.size(); }
 
-  // Calls `carry(delay, number, content)` for each copy that its receiver will accept.
+  // Calls `carry(delay, number, content)` for each copy that its receiver will accept. Returns Fate::is_unlucky.
   template <class Content, class Choices, class Carry>
-  void Send(std::uint32_t from, std::uint32_t to, Content&& content, Physics& physics, Choices& chooser,
+  bool Send(std::uint32_t from, std::uint32_t to, Content&& content, Physics& physics, Choices& chooser,
             Carry&& carry) {
     const bool measures = between_members || physics.network.needs_sizes();
     const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
     const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
-    if (fate.copies == 0) return;
+    if (fate.copies == 0) return fate.is_unlucky;
     if constexpr (std::is_same_v<Content, typename N::Message> && requires { N::kHasManifest; }) {
       if (fate.headers != HeaderDamage::kNone) AlterCall(fate.headers, content);
     }
-    if (fate.copies > 1 || fate.flips[0] > 0) return SendAltered(from, to, fate, content, physics, chooser, carry);
-    carry(fate.delay[0], fate.number, std::forward<Content>(content));
+    if (fate.copies > 1 || fate.flips[0] > 0) {
+      SendAltered(from, to, fate, content, physics, chooser, carry);
+    } else {
+      carry(fate.delay[0], fate.number, std::forward<Content>(content));
+    }
+    return fate.is_unlucky;
   }
 
  private:

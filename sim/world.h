@@ -98,6 +98,9 @@ class World : public Engine {
   std::optional<Effort> Measured() const {
     if (!callers_.meter) return std::nullopt;
     Effort effort = callers_.meter->Measured(physics_.now);
+    const ServiceReport outages = service();
+    effort.unavailable = outages.unserved;
+    effort.longest_lapse = outages.longest;
     effort.messages = transport_.between_members->messages;
     effort.bytes = transport_.between_members->bytes;
     return effort;
@@ -678,12 +681,14 @@ class World : public Engine {
   template <class Content, class Pack>
   void Send(std::uint32_t from, std::uint32_t to, EventKind kind, std::uint32_t about, Content&& content, Pack&& pack) {
     if (causes_) RecordSend(from, to, &core::internal::AppendAt<Content>, &content);
-    transport_.Send(from, to, std::move(content), physics_, chooser_,
-                    [this, kind, about, pack](core::Duration delay, std::uint32_t number, Content&& copy) {
-                      const std::uint32_t slot = pack(number, std::move(copy));
-                      if (causes_) RecordCopy(kind, slot, physics_.now + delay);
-                      Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
-                    });
+    const bool is_unlucky =
+        transport_.Send(from, to, std::move(content), physics_, chooser_,
+                        [this, kind, about, pack](core::Duration delay, std::uint32_t number, Content&& copy) {
+                          const std::uint32_t slot = pack(number, std::move(copy));
+                          if (causes_) RecordCopy(kind, slot, physics_.now + delay);
+                          Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
+                        });
+    if (is_unlucky) callers_.outages.LostPacket(from, to, physics_.now);
   }
 
   // Like Send, but faster on a plain link. `pack` stores the content in `slab`.
@@ -696,23 +701,6 @@ class World : public Engine {
     } else if (flight.outcome == Network::Flight::Outcome::kUndecided) {
       Send(from, to, kind, about, std::forward<Content>(content), pack);
     }
-  }
-
-  // Whether a packet at the end of its link arrives. A held packet is scheduled again.
-  enum class Passage : std::uint8_t { kArrives, kKilled, kHeld };
-  Passage CheckPassage(const Event& event, std::uint32_t from, std::uint32_t to, std::uint32_t number) {
-    if (from == to) {
-      if (number == physics_.disks[to].boot()) return Passage::kArrives;
-      ++physics_.network.counts().dead;  // it was in the memory of a process that has crashed
-      return Passage::kKilled;
-    }
-    if (!physics_.network.watches_arrivals() || serving_) return Passage::kArrives;
-    core::TrueTime until{};
-    const auto arrival = physics_.network.Arrive(from, to, number, physics_.now, physics_.effects, &until);
-    if (arrival == Network::Arrival::kArrives) return Passage::kArrives;
-    if (arrival == Network::Arrival::kKilled) return Passage::kKilled;
-    Push(until, static_cast<EventKind>(event.kind), event.slot, event.to);
-    return Passage::kHeld;
   }
 
   // Whether this event's packet gets through its link now. If not, the packet is dropped or scheduled again.

@@ -1,6 +1,10 @@
 // Availability: a share of all operations succeeds, whatever the faults. With 100 %, it is total availability.
+//
+// The same share of the storm must be free of outages. A client that waits for its timeouts makes few operations, so
+// those alone would hide a long outage.
 #include "invariants/invariant.h"
 #include "protocols/core/facts/workload_facts.h"
+#include "protocols/core/params.h"
 
 namespace invariants::availability {
 namespace {
@@ -11,11 +15,16 @@ struct Availability {
   static Ruling On(core::NodeId /*nobody*/, const facts::SuccessesCounted& f) {
     constexpr std::uint64_t kBillion = 1'000'000'000;
     if (f.ended == 0) return Ruling::Undecided("no operation has ended");
-    if (f.succeeded * kBillion >= f.required_per_billion * f.ended)
-      return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
-    return Ruling::Broken(
-        core::Texts(f.ended - f.succeeded, " of ", f.ended,
-                    " operations failed or timed out, which is more than expect.availability allows"));
+    if (f.succeeded * kBillion < f.required_per_billion * f.ended) {
+      return Ruling::Broken(
+          core::Texts(f.ended - f.succeeded, " of ", f.ended,
+                      " operations failed or timed out, which is more than expect.availability allows"));
+    }
+    if (f.available_per_billion >= f.required_per_billion) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
+    constexpr std::uint32_t kPerMille = 1'000'000;
+    return Ruling::Broken("the cluster was available for " +
+                          core::FormatPartsPerBillion(f.available_per_billion / kPerMille * kPerMille) +
+                          " of the storm, which is less than expect.availability demands");
   }
 };
 

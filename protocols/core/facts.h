@@ -126,6 +126,7 @@ struct SessionGuaranteesPromised {};      // or something stronger
 // states a share.
 struct LossesAllowed {
   std::uint32_t parts_per_billion{};
+  bool awaits_late_spans{};  // a span that its application gave up may yet arrive, so only the end shows its loss
 };
 // How long a correct run may need after the storm (sim/time_bounds.h), and how long the scenario gives it. Announced at
 // the start of the run. Announced again when a core has healed, since faults may have effects that outlast the storm,

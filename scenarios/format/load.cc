@@ -20,6 +20,7 @@
 #include "scenarios/format/set.h"
 #include "scenarios/format/test_command.h"
 #include "scenarios/format/tiers.h"
+#include "scenarios/format/transport.h"
 #include "scenarios/format/variants.h"
 #include "scenarios/program_name.h"
 #include "sim/programs/plan.h"
@@ -64,11 +65,13 @@ class Resolver : public FieldReader {
   void ReadQueue(const std::string& path, const faultline::scenarios::Link& from, sim::LinkPlan& to);
   void ReadWorkload(const faultline::scenarios::Workload& from, sim::WorkloadPlan& to);
   void ReadTraces(const faultline::scenarios::Traces& from, TracesPlan& to);
+  void ReadTransport(const Scenario& from);
   void ReadSource(const std::string& source, TracesPlan& to);
   void ReadGenerated(const faultline::scenarios::Generated& from, GeneratedPlan& to);
   void ReadExporter(const faultline::scenarios::Exporter& from, ExporterPlan& to);
   void ReadEnd(const std::string& path, const std::string& text, Duration& to);
   void ReadFault(int number, const faultline::scenarios::Fault& from, const sim::Plan& plan, sim::FaultPlan& to);
+  void ReadSign(const std::string& path, std::vector<core::Parameter>& params);
   void CheckWindows(const std::string& path, const sim::Plan& plan, const sim::FaultPlan& fault);
   void CheckWindowCount(const std::string& path, Duration storm, const sim::Latency& every);
   template <class List>
@@ -94,6 +97,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   if (has_applications) {
     ReadTraces(from.traces(), to.traces.emplace());
     to.traces->topology = ReadTiers(from.traces(), *this, to.plan);
+    to.plan.exporter.tcp = ExportsOverTcp(from);
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
               "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated services");
@@ -101,6 +105,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   } else {
     ReadWorkload(from.workload(), to.plan.workload);
   }
+  ReadTransport(from);
   if (from.faults_size() > kMostFaults)
     Problem("faults", "want at most 1000 faults, got " + std::to_string(from.faults_size()));
   for (int i = 0; i < std::min(from.faults_size(), kMostFaults); ++i)
@@ -247,10 +252,19 @@ void Resolver::ReadTraces(const faultline::scenarios::Traces& from, TracesPlan& 
   Read("traces.speed", from.speed(), core::ParseCount, speed);
   if (speed < 1 || speed > kFastest) Problem("traces.speed", "want 1..1000, got " + std::to_string(speed));
   to.speed = static_cast<std::uint32_t>(std::min(speed, kFastest));
-  ReadPlainFields(*this, "traces", from, {"source", "speed"}, to);
+  ReadPlainFields(*this, "traces", from, {"source", "speed", "transport"}, to);
   ReadSource(from.source(), to);
   ReadGenerated(from.generated(), to.generated);
   ReadExporter(from.exporter(), to.exporter);
+}
+
+void Resolver::ReadTransport(const Scenario& from) {
+  const std::string& transport = from.traces().transport();
+  if (transport.empty() || transport == kOverTcp) return;
+  if (transport != kAsMessages)
+    return Problem("traces.transport", "want \"tcp\" or \"messages\", got \"" + transport + "\"");
+  if (!from.cluster().programs().empty())
+    Problem("traces.transport", "programs always use the TCP of their simulated kernel");
 }
 
 // A bare name is an embedded source, or a file or folder next to the scenario file.
@@ -364,7 +378,19 @@ void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, co
   to.targets.assign(from.targets().begin(), from.targets().end());
   if (to.targets.size() > kMostTargets) Problem(path + ".targets", "want at most 1000 targets");
   ReadParameters(path + ".params", from.params(), to.params);
+  if (to.kind == "clock_step") ReadSign(path, to.params);
   CheckWindows(path, plan, to);
+}
+
+// A step of "-1h" is one of "1h" in the direction "back".
+void Resolver::ReadSign(const std::string& path, std::vector<core::Parameter>& params) {
+  const auto by = std::ranges::find(params, "by", &core::Parameter::key);
+  if (by == params.end() || (by->value.front() != '+' && by->value.front() != '-')) return;
+  if (std::ranges::count(params, "direction", &core::Parameter::key) > 0 || by->value.find("..") != std::string::npos)
+    return Problem(path + ".params.by", "only a single length can have a sign, and then needs no `direction`");
+  const char* direction = by->value.front() == '+' ? "forward" : "back";
+  by->value.erase(0, 1);
+  params.push_back({"direction", direction});
 }
 
 void Resolver::CheckWindows(const std::string& path, const sim::Plan& plan, const sim::FaultPlan& fault) {

@@ -15,6 +15,7 @@
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/seed_summary.h"
 #include "scenarios/format/stall_list.h"
+#include "scenarios/format/transport.h"
 #include "scenarios/program_name.h"
 #include "scenarios/roots/replacement.h"
 #include "sim/programs/plan.h"
@@ -309,6 +310,8 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   *file.mutable_scenario() = scenario.proto;
   if (scenario.plan.settles_until_done && !scenario.proto.run().settle().starts_with(kSettleAtLeast))
     file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
+  file.set_exports_over_tcp(scenario.plan.exporter.tcp);
+  file.set_awaits_late_spans(scenario.plan.awaits_late_spans && scenario.plan.max_dropped.has_value());
   file.set_follows_progress(scenario.plan.follows_progress);
   file.set_needs_effect(!report.violation && std::ranges::any_of(report.demands, [](const sim::Demand& demand) {
     return demand.kind == sim::Demand::Kind::kFaultEffect && demand.subject.empty() && demand.met == 0;
@@ -434,6 +437,9 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
                       .pack = std::move(pack)};
   if (origin.kernel_edition > sim::programs::kKernelEdition)
     return absl::InvalidArgumentError(where.Error("platform.kernel", "this edition is newer than this program"));
+  // A file from before 0.4.0 keeps its course.
+  if (!proto.exports_over_tcp() && proto.scenario().traces().transport().empty() && ExportsOverTcp(proto.scenario()))
+    proto.mutable_scenario()->mutable_traces()->set_transport(std::string(kAsMessages));
   absl::StatusOr<LoadedScenario> scenario =
       Resolve(std::move(*proto.mutable_scenario()), std::move(where), origin, "scenario.");
   if (!scenario.ok()) return scenario.status();
@@ -449,6 +455,7 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
   // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
   if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
   plan.follows_progress = proto.follows_progress();
+  plan.awaits_late_spans = proto.awaits_late_spans();
   plan.needs_effect = proto.needs_effect() || plan.programs != nullptr;
   plan.workload.tests_promises = proto.tests_promises();
   Reader reader(loaded.scenario.where);

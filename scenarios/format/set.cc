@@ -198,6 +198,8 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
   if (scenario != nullptr && path == "traces" && scenario->has_expect()) {
     scenario->mutable_expect()->clear_max_dropped();
     scenario->mutable_expect()->clear_max_clock_skew();
+    scenario->mutable_expect()->clear_max_partial_traces();
+    scenario->mutable_expect()->clear_max_duplicated();
   }
   locations.where[path] = option;
   return absl::OkStatus();

@@ -6,15 +6,18 @@
 namespace sim::faults::of_clock_step {
 namespace {
 
-enum Parameters { kBy };
+enum Parameters { kBy, kDirection };
+enum Direction { kEither, kForward, kBack };
+enum Reasons { kJumpedForward, kJumpedBack };
 
 void Begin(FaultScope& scope) {
   for (const core::NodeId victim : scope.victims()) {
     const core::Duration size = scope.Duration(kBy);
-    const core::Duration by = scope.Draw(2) == 0 ? size : -size;
+    const bool is_forward = scope.Word(kDirection) == kEither ? scope.Draw(2) == 0 : scope.Word(kDirection) == kForward;
+    const core::Duration by = is_forward ? size : -size;
     scope.physics.StepClock(core::Number(victim), by);
     scope.active.undo.push_back(static_cast<std::uint64_t>(by.count()));
-    scope.Effect(by != core::Duration{});
+    if (by != core::Duration{}) scope.EffectOf(is_forward ? kJumpedForward : kJumpedBack);
   }
 }
 
@@ -34,9 +37,12 @@ const FaultKind clock_step{
     .summary = "the victims' wall clocks jump, and the jump is undone when the window ends; effects: jumps",
     .targets = "any",
     .parameters = {{"by", Form::kDuration, "11ms..288s",
-                    "size of the jump, forward or back; the default is Jepsen's range", "0s..24h", "11ms..288s"}},
+                    "size of the jump; a sign, as in -1h, sets the direction; the default is Jepsen's range", "0s..24h",
+                    "11ms..288s"},
+                   {"direction", Form::kWord, "either", "forward, back, or either at random", "either|forward|back"}},
     .begin = Begin,
     .end = End,
+    .reasons = {"forward", "back"},
     .traits = {.moves_clocks = true}};
 
 }  // namespace sim::faults::of_clock_step

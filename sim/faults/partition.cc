@@ -30,8 +30,11 @@ using Nodes = core::List<std::uint32_t>;
 
 // The number of endpoints that this partition may affect.
 std::uint32_t Concerned(const FaultScope& scope) {
-  return scope.Flag(kOutsiders) || scope.Flag(kOwnClients) ? scope.physics.network.endpoints()
-                                                           : scope.physics.first_application();
+  const bool names_application = std::ranges::any_of(scope.active.others, [&](core::NodeId other) {
+    return core::Number(other) >= scope.physics.first_application();
+  });
+  return scope.Flag(kOutsiders) || scope.Flag(kOwnClients) || names_application ? scope.physics.network.endpoints()
+                                                                                : scope.physics.first_application();
 }
 
 // The members, starting with the first victim, or with a random member if no member is a victim.

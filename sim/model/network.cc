@@ -30,6 +30,7 @@ bool IsPlain(const LinkPlan& plan) {
   LinkPlan plain;
   plain.latency = plan.latency;
   plain.loss = plan.loss;
+  plain.tcp = plan.tcp && plan.loss.parts_per_billion == 0;
   return plan == plain && (plan.latency.shape == Latency::Shape::kUniform ||
                            (plan.latency.shape == Latency::Shape::kConstant && plan.latency.max <= plan.latency.min));
 }
@@ -154,6 +155,7 @@ void PacketScope::Corrupt(std::uint8_t bits) {
 void PacketScope::ResetConnection() {
   network_.KillInFlight(from, to, kind_);
   network_.KillInFlight(to, from, kind_);
+  network_.CloseConnection(from, to);
   if (std::max(from, to) >= network_.resets_.size()) return;
   network_.resets_[from].push_back(to);
   network_.resets_[to].push_back(from);
@@ -240,8 +242,10 @@ Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, C
   if (IsCall(from, to)) {
     CallChooser renamed(chooser, first_application_, from, to);
     Decide<core::Chooser>(PlanOf(from, to), from, to, now, renamed, effects, size, fate);
+    fate.is_unlucky = false;  // no export waits for a call
   } else {
     Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
+    if (core::Rarely(PlanOf(from, to).tcp)) KeepIfLost(from, to, size, fate);
   }
   return fate;
 }
@@ -265,6 +269,7 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
   }
   if (burst || Loses(plan, from, to, fate.number, chooser)) {
     ++counts_.lost;
+    fate.is_unlucky = true;
     return;
   }
   fate.copies = 1;
@@ -277,12 +282,18 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
     fate.delay[copy] = fate.queued + Delay(plan, from, to, name, chooser);
     if (plan.corrupt.Happens(DrawOnce(chooser, core::Purpose::kCorrupt, from, to, name))) fate.flips[copy] = 1;
   }
+  fate.is_unlucky = fate.flips[0] > 0;
   if (!active_.empty()) Edit(from, to, now, chooser, effects, size, fate);
   if (plan.fifo) {
     for (std::uint32_t copy = 0; copy < fate.copies; ++copy) {
       fate.delay[copy] = InOrder(from, to, now, fate.delay[copy]);
     }
   }
+}
+
+void Network::DecideAgain(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
+                          std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate) {
+  Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
 }
 
 void Network::AddStates(std::uint32_t from) { states_[from].resize(endpoints_); }
@@ -461,6 +472,7 @@ void Network::Mend(std::uint32_t from, std::uint32_t to) {
 }
 
 Network::Transit& Network::TransitOf(std::uint32_t from, std::uint32_t to) {
+  watches_arrivals_ = true;
   if (transits_.empty()) transits_.resize(std::size_t{endpoints_} * endpoints_);
   return transits_[LinkIndex(from, to)];
 }
@@ -480,6 +492,7 @@ void Network::HoldInFlight(std::uint32_t from, std::uint32_t to, core::TrueTime 
 
 Network::Arrival Network::Arrive(std::uint32_t from, std::uint32_t to, std::uint32_t number, core::TrueTime now,
                                  std::vector<std::uint64_t>& effects, core::TrueTime* until) {
+  if (transits_.empty()) return Arrival::kArrives;
   const Transit& transit = transits_[LinkIndex(from, to)];
   if (number < transit.killed_before) {
     ++counts_.cut;

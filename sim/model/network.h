@@ -64,6 +64,7 @@ struct Fate {
   std::uint32_t number = 0;    // its sequence number on its link
   core::Duration queued{};     // the part of each delay that was spent at the sender
   HeaderDamage headers{};
+  bool is_unlucky = false;  // the link itself lost it by chance, and TCP may yet repeat it
 };
 
 // A set of directed links, defined by their ends.
@@ -207,7 +208,7 @@ class Network {
 
   // The usual case of Send during a partition: a cut link that is otherwise plain. False: nothing was done.
   bool CutPlainly(std::uint32_t from, std::uint32_t to, std::vector<std::uint64_t>& effects) {
-    if (!IsCut(from, to) || has_states_) return false;
+    if (!IsCut(from, to) || has_states_ || PlanOf(from, to).tcp) return false;
     ++counts_.sent;
     ++PacketsOf(from, to);
     ++counts_.cut;
@@ -240,8 +241,21 @@ class Network {
   // The packets now in flight on this link arrive no earlier than `until`.
   void HoldInFlight(std::uint32_t from, std::uint32_t to, core::TrueTime until, std::uint32_t fault);
 
-  // Whether Arrive must be called.
-  bool watches_arrivals() const { return !transits_.empty(); }
+  // The process at this endpoint has ended, so TCP repeats no more packets from or to it.
+  void CloseConnections(std::uint32_t endpoint);
+
+  // Whether Retransmit and Arrive must be called.
+  bool watches_arrivals() const { return watches_arrivals_; }
+  struct Retransmission {
+    enum class Step : std::uint8_t { kNone, kWaits, kGivenUp };
+    Step step = Step::kNone;   // kNone: the packet has reached the end of its link
+    std::uint32_t number = 0;  // with kNone: for Arrive
+    core::TrueTime until{};    // with kWaits: when to call again
+    bool is_unlucky = false;   // as in Fate
+  };
+  // The event of packet `number` is due. If the packet was lost on a link with TCP, this sends it again.
+  Retransmission Retransmit(std::uint32_t from, std::uint32_t to, std::uint32_t number, core::TrueTime now,
+                            core::Chooser& chooser, std::vector<std::uint64_t>& effects);
   enum class Arrival : std::uint8_t { kArrives, kKilled, kHeld };
   // Packet `number` has reached the end of its link. For kHeld, `*until` is the time at which to call again.
   Arrival Arrive(std::uint32_t from, std::uint32_t to, std::uint32_t number, core::TrueTime now,
@@ -310,6 +324,14 @@ class Network {
     core::List<core::TrueTime> leaving;  // when each of the last `queue` packets leaves, a ring
     std::uint32_t oldest = 0;            // index in the ring
   };
+  // A lost packet that TCP will send again.
+  struct Segment {
+    std::uint64_t size = 0;
+    std::uint32_t message = 0;  // its type
+    int retries = 0;
+    bool is_orphan = false;                     // its connection has ended
+    std::optional<std::uint32_t> arrives_as{};  // the number of the copy that got through
+  };
   // Up to this many endpoints, each link numbers its own packets, so an extra packet on one link does not affect the
   // others. With more endpoints the table would not fit in a cache, so packets are numbered per sender.
   static constexpr std::uint32_t kMostCountedByLink = 256;
@@ -336,6 +358,14 @@ class Network {
   [[gnu::flatten, gnu::noinline]] void Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
                                               core::TrueTime now, Choices& chooser, std::vector<std::uint64_t>& effects,
                                               std::uint64_t size, Fate& fate);
+
+  void DecideAgain(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
+                   std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
+  // network_tcp.cc
+  [[nodiscard]] core::Duration RetransmissionTimeout(std::uint32_t from, std::uint32_t to, int retries) const;
+  bool GetsThrough(const Fate& fate);
+  void KeepIfLost(std::uint32_t from, std::uint32_t to, std::uint64_t size, Fate& fate);
+  void CloseConnection(std::uint32_t a, std::uint32_t b);
 
   [[gnu::noinline]] void AddStates(std::uint32_t from);
   LinkState& StateOf(std::uint32_t from, std::uint32_t to);
@@ -386,6 +416,8 @@ class Network {
   std::vector<std::uint32_t> calls_;               // by application: packets sent to other applications
   std::vector<core::List<std::uint32_t>> resets_;  // by node; empty unless the nodes are programs
   std::vector<FarLink> far_links_;
+  core::Map<std::array<std::uint32_t, 3>, Segment> unacknowledged_;  // by sender, receiver and first number
+  bool watches_arrivals_ = false;
 };
 
 }  // namespace sim

@@ -15,7 +15,6 @@ Meter::Meter(core::Duration recovery_timeout, std::uint32_t members, std::uint32
       members_(members) {}
 
 void Meter::Learn(std::uint32_t, const facts::UpdateAcknowledged& f, core::TrueTime now) {
-  Advance(now);
   if (healed_ || since_.count(f.name) == 0) return;
   healed_ = now;
   all_need_update_ = f.name;
@@ -34,9 +33,7 @@ Effort Meter::Measured(core::TrueTime now) const {
   effort.commits = committed_.value + updates_;
   effort.patience = recovery_timeout_;
   effort.storm = storm_ended_.value_or(now).time_since_epoch();
-  effort.unavailable = unavailable_;
-  effort.longest_lapse = longest_;
-  effort.waiting = waiting_;
+  effort.waiting = static_cast<std::uint32_t>(std::ranges::count(waits_, 1));
   if (healed_) effort.healed_after = *healed_ - *storm_ended_;
   if (healed_everywhere_) effort.healed_everywhere_after = *healed_everywhere_ - *storm_ended_;
   return effort;

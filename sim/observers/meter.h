@@ -1,8 +1,7 @@
-// Meter: measures a cluster's completed work, its cost, and the periods in which it serves no waiting client.
+// Meter: measures a cluster's completed work, and the time that it takes to heal after the storm.
 //
-// It is for comparing protocols under one fault schedule. Liveness checks whether a calm cluster has stopped; the meter
-// covers the storm itself and the recovery after it. It only observes: it affects neither the run's decisions nor the
-// digest.
+// It is for comparing protocols under one fault schedule. It only observes: it affects neither the run's decisions nor
+// the digest.
 //
 // An entry counts once, when the first node knows that it is committed; a node that catches up adds nothing. Without
 // consensus, updates take the place of entries and count when they are written. A client waits from its first request
@@ -42,11 +41,7 @@ class Meter {
   }
 
   // Logs have no gaps, so the highest index that any node knows to be committed is the number of entries.
-  void Learn(std::uint32_t, const facts::Committed& f, core::TrueTime now) {
-    if (f.index <= committed_) return;  // already counted
-    committed_ = f.index;
-    Advance(now);
-  }
+  void Learn(std::uint32_t, const facts::Committed& f, core::TrueTime) { committed_ = std::max(committed_, f.index); }
   void Learn(std::uint32_t node, const facts::MembershipAdopted& f, core::TrueTime) {
     if (node < memberships_.size()) memberships_[node] = f;
   }
@@ -70,54 +65,29 @@ class Meter {
   // --- calls from the engine ----------------------------------------------------
 
   // An endpoint sends a request. A client passes the request's sequence number, an application any number.
-  void Asked(std::uint32_t endpoint, std::uint64_t sequence, core::TrueTime now) {
-    SetWaits(endpoint, true, now);
+  void Asked(std::uint32_t endpoint, std::uint64_t sequence, core::TrueTime /*now*/) {
+    waits_[endpoint] = 1;
     if (storm_ended_ && !asks_[endpoint]) asks_[endpoint] = sequence;
   }
-  void Served(std::uint32_t endpoint, core::TrueTime now) {
-    Advance(now);  // a read may be answered without anything being committed
-    SetWaits(endpoint, false, now);
-  }
-  void BecomeIdle(std::uint32_t endpoint, core::TrueTime now) { SetWaits(endpoint, false, now); }
+  void Served(std::uint32_t endpoint, core::TrueTime now) { BecomeIdle(endpoint, now); }
+  void BecomeIdle(std::uint32_t endpoint, core::TrueTime /*now*/) { waits_[endpoint] = 0; }
   void Contented(std::uint32_t endpoint, core::TrueTime now) { BecomeIdle(endpoint, now); }  // the released name
   void Crashed(std::uint32_t node, core::TrueTime now) {
-    SetWaits(node, false, now);
+    BecomeIdle(node, now);
     if (node < applied_.size()) applied_[node] = {};
     for (auto& [name, knows] : since_) {
       if (node < members_) knows[node] = false;
     }
   }
   void EndStorm(const std::vector<std::uint32_t>& core, core::TrueTime now) {
-    if (waiting_ > 0) EndLapse(now);
     storm_ended_ = now;
     core_ = core;
   }
 
-  // Fills all fields except those that the transport counts.
+  // Fills all fields except those of outages, and those that the transport counts.
   Effort Measured(core::TrueTime now) const;
 
  private:
-  // Something was committed or answered.
-  void Advance(core::TrueTime now) {
-    if (waiting_ > 0) EndLapse(now);
-    advanced_ = now;
-  }
-
-  void SetWaits(std::uint32_t endpoint, bool waits, core::TrueTime now) {
-    if (waits_[endpoint] == waits) return;
-    waits_[endpoint] = waits;
-    if (waits && waiting_++ == 0) waited_since_ = now;
-    if (!waits && --waiting_ == 0) EndLapse(now);
-  }
-
-  // Lapses up to `recovery_timeout_` are normal: the protocol waits that long before it reacts.
-  void EndLapse(core::TrueTime now) {
-    const core::Duration lapse = now - std::max(waited_since_, advanced_);
-    if (storm_ended_ || lapse <= recovery_timeout_) return;
-    unavailable_ += lapse;
-    longest_ = std::max(longest_, lapse);
-  }
-
   bool IsAskedSince(core::RequestId request) const {
     const std::uint32_t number = core::Number(request.client);
     const std::uint32_t endpoint = clients_ > 0 ? nodes_ + number : number;
@@ -139,11 +109,6 @@ class Meter {
   std::uint32_t clients_;
   core::Index committed_{};
   std::vector<std::uint8_t> waits_;  // by endpoint, nodes first
-  std::uint32_t waiting_ = 0;        // the number of waiting endpoints
-  core::TrueTime waited_since_{};    // since then, some endpoint has always been waiting
-  core::TrueTime advanced_{};
-  core::Duration unavailable_{};
-  core::Duration longest_{};
   std::optional<core::TrueTime> storm_ended_;
   std::vector<std::optional<std::uint64_t>> asks_;                    // the first request since then, by endpoint
   std::vector<core::Index> applied_;                                  // by member, in its current incarnation

@@ -1,13 +1,10 @@
-// Service: measures whether clients are served, especially while the cluster is able to serve them.
+// Service: measures how long callers wait while the cluster owes them an answer.
 //
 // A caller is a client with a pending request or an application that exports spans. A gap is a period in which some
 // caller waits and none is served. A gap counts against the protocol only while a majority is healthy (`whole`): up,
 // linked, and not the victim of an open fault. That count restarts whenever a fault begins or ends, because the nodes
 // need time to notice the change. A client that is cut off from that majority does not count, whether it waits or is
 // served.
-//
-// An exporter backs off for seconds after one failure, and nothing shows that the cluster is down meanwhile. So the
-// reported outage leaves out the last pause of a gap, in which no caller asked.
 //
 // This class only observes: it affects neither the run's decisions nor the digest.
 #pragma once
@@ -26,9 +23,8 @@ namespace sim {
 
 class Service {
  public:
-  // Gaps up to `recovery_timeout`, the protocol's longest timeout, are normal.
-  explicit Service(core::Duration recovery_timeout = {}, std::uint32_t endpoints = 1)
-      : recovery_timeout_(recovery_timeout), callers_(endpoints) {}
+  explicit Service(core::Duration /*released, and without use*/ = {}, std::uint32_t endpoints = 1)
+      : callers_(endpoints) {}
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
@@ -37,19 +33,22 @@ class Service {
     using Step = CallerUpdate::Step;
     const CallerUpdate update = CallerUpdateOf(f);
     if (update.relay) return;
-    if (update.holds) {
-      SetWaits(update.waits, now, caller);
-      if (update.retried) SetAsks(update.waits, now, caller);
-      SetAsks(update.waits && !update.pauses, now, caller);
-    }
+    if (update.holds) Wait(update.waits, now, caller);
     if (update.step == Step::kServed || update.step == Step::kRefused) Served(now, caller);
   }
   void Crashed(std::uint32_t application, core::TrueTime now) { Wait(false, now, application); }
 
   // Whether this client or application waits, from now on.
   void Wait(bool waits, core::TrueTime now, std::uint32_t endpoint = 0) {
-    SetWaits(waits, now, endpoint);
-    SetAsks(waits, now, endpoint);
+    Caller& caller = callers_[endpoint];
+    if (caller.waits == waits) return;
+    caller.waits = waits;
+    const std::int32_t more = waits ? 1 : -1;
+    if (waiting_ == 0 || waiting_ + more == 0) EndGap(now);
+    waiting_ += more;
+    if (!caller.entitled) return;
+    if (entitled_waiting_ == 0 || entitled_waiting_ + more == 0) EndOwedGap(now);
+    entitled_waiting_ += more;
   }
   void Served(core::TrueTime now, std::uint32_t endpoint = 0) {
     EndGap(now);
@@ -74,66 +73,34 @@ class Service {
   core::Duration OwedBy(core::TrueTime now) const {
     return entitled_waiting_ == 0 ? owed_ : std::max(owed_, now - std::max(owed_since_, owed_from_));
   }
+  // Fills only `waited`; outages.h has the rest.
   ServiceReport Measured(core::TrueTime now) const {
-    Service ended = *this;
-    ended.EndGap(now);
-    return ended.report_;
+    return {.waited = waited_ + (waiting_ > 0 ? now - gap_since_ : core::Duration{})};
   }
 
  private:
   struct Caller {
     bool waits = false;
     bool entitled = true;  // it reaches a healthy majority
-    bool asks = false;     // it waits, and does not back off
   };
-
-  void SetWaits(bool waits, core::TrueTime now, std::uint32_t endpoint) {
-    Caller& caller = callers_[endpoint];
-    if (caller.waits == waits) return;
-    caller.waits = waits;
-    const std::int32_t more = waits ? 1 : -1;
-    if (waiting_ == 0 || waiting_ + more == 0) EndGap(now);
-    waiting_ += more;
-    if (!caller.entitled) return;
-    if (entitled_waiting_ == 0 || entitled_waiting_ + more == 0) EndOwedGap(now);
-    entitled_waiting_ += more;
-  }
-  void SetAsks(bool asks, core::TrueTime now, std::uint32_t endpoint) {
-    if (std::exchange(callers_[endpoint].asks, asks) == asks) return;
-    if (asks && asking_ == 0) pause_until_ = now;
-    asking_ += asks ? 1 : -1;
-    if (asking_ == 0) pause_from_ = now;
-  }
 
   void EndGap(core::TrueTime now) {
     const core::TrueTime since = std::exchange(gap_since_, now);
-    if (waiting_ == 0) return;
-    report_.waited += now - since;
-    CountOutage(since, pause_from_);
-    if (asking_ > 0) CountOutage(std::max(since, pause_until_), now);
-  }
-  void CountOutage(core::TrueTime from, core::TrueTime until) {
-    if (until - from > recovery_timeout_) report_.unserved += until - from;
-    if (until - from <= report_.longest) return;
-    report_.longest = until - from;
-    report_.longest_from = from.time_since_epoch();
+    if (waiting_ > 0) waited_ += now - since;
   }
   void EndOwedGap(core::TrueTime now) {
     owed_ = OwedBy(now);
     owed_since_ = now;
   }
 
-  core::Duration recovery_timeout_;
   std::vector<Caller> callers_;  // by endpoint
   std::int32_t waiting_ = 0;
   std::int32_t entitled_waiting_ = 0;
-  std::int32_t asking_ = 0;
-  core::TrueTime pause_from_{}, pause_until_{};  // the last time in which no caller asked
-  core::TrueTime gap_since_{};                   // the start of the current gap
-  core::TrueTime owed_since_{};                  // the same, counting only entitled callers
+  core::TrueTime gap_since_{};   // the start of the current gap
+  core::TrueTime owed_since_{};  // the same, counting only entitled callers
   core::TrueTime owed_from_{};
   core::Duration owed_{};
-  ServiceReport report_;
+  core::Duration waited_{};
 };
 
 }  // namespace sim

@@ -2,6 +2,7 @@
 // counts the requests of all. So the invariant gets those counts after the run, which costs other runs nothing.
 #pragma once
 
+#include <cstdint>
 #include <string_view>
 #include <variant>
 
@@ -17,6 +18,9 @@ inline constexpr std::string_view kAvailability = "availability";
 
 // False also for nodes without a `Request`, although their clients count timeouts.
 bool TakesRequests(const sim::Report& report);
+
+// Without those whose timeout a lost packet explains (sim/observers/outages.h).
+std::uint64_t EndedRequests(const sim::Report& report);
 
 // An observer of a run whose plan has the limit.
 class AvailabilityJudge {

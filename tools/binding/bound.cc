@@ -15,6 +15,7 @@
 #include "tools/binding/availability.h"
 #include "tools/binding/backstops.h"
 #include "tools/binding/observer.h"
+#include "tools/binding/span_account.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/detection_tally.h"
 #include "tools/tallies/transaction_tally.h"
@@ -143,14 +144,6 @@ std::vector<invariants::FactTag> FactOfEachInvariant() {
 }
 
 // The report counts spans from the backend's point of view, including those dropped in any tier on the way.
-void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
-  const sim::DestinationCounts& backend = report.tiers.emplace(counts).destinations.front();
-  report.spans->in_flight = backend.in_flight;
-  report.spans->dropped.clear();
-  for (const auto& [cause, spans] : backend.lost) report.spans->dropped[cause.second] += spans;
-  if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
-}
-
 using TallyObserver =
     Observer<TransactionTally, std::variant<facts::TransactionBegun, facts::CommitRecorded, facts::TransactionPrepared,
                                             facts::ParticipantBlocked, facts::TransactionFinished,
@@ -285,6 +278,7 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run) {
   *run.spans = tally.Counts(logs);
   if (run.tiers != nullptr) *run.tier_counts = run.tiers->Counts(logs.ledger());
+  if (run.spans_after_loss != nullptr) *run.spans_after_loss = tally.CountsIfUnheldAreLost(logs);
   for (const tracing::RecordedExport& recorded : run.traffic->recorded)
     run.spans->read += recorded.batch.spans().size();
 }
@@ -303,6 +297,8 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   const sim::Shape shape{plan->nodes, plan->nodes + job.traffic->tiers.nodes + assignment->applications()};
   sim::SpanCounts spans;
   CollectorsRun run{{plan, shape, OptionsOf(job), {}}, job.traffic, assignment, &spans};
+  std::optional<sim::SpanCounts> spans_after_loss;
+  run.spans_after_loss = &spans_after_loss;
   // A single service calls no other, so it never starts a child span.
   if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
   if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
@@ -331,6 +327,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
     report.transactions = counts;
   report.spans = std::move(spans);
+  CountLossesOfCluster(*plan, std::move(spans_after_loss), report);
   if (tiers) {
     if (witness) witness->CountEarlyDecisions(tier_counts);
     ReportTiers(tier_counts, report);
@@ -340,6 +337,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
       return std::ranges::count(core::kTypeNames<facts::OfTiers>, fact.first) > 0;
     });
   }
+  if (job.extras.has_invariants) JudgeLimitsOnSpans(*plan, report);
   return report;
 }
 

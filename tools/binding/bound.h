@@ -84,6 +84,7 @@ struct CollectorsRun : PreparedRun {
   invariants::Monitor* transactions = nullptr;  // counts them, if the protocol has any
   invariants::Monitor* observer = nullptr;
   witness::Witness* witness = nullptr;
+  std::optional<sim::SpanCounts>* spans_after_loss = nullptr;  // filled by CountSpans; see span_account.h
 };
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
 struct WorldOfCollectors {

@@ -540,8 +540,8 @@ void DescribeCompare(Command& command) {
       ProgramName() +
       " list consistencies`. If there are collectors, their spans are counted.\n"
       "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
-      "Unavailable is the time in the storm between commits or replies while a request is pending. Only gaps\n"
-      "longer than the protocol's recovery timeout count.\n"
+      "Unavailable is the share of the storm in which attempts kept failing and no caller was served. It is\n"
+      "measured as in `run`, and in the same way for every protocol.\n"
       "Healing is the time from the end of the storm until a new request is committed, and until the whole core\n"
       "has applied it.\n"
       "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"

@@ -323,7 +323,8 @@ void RunSession::ShowViolation() {
 std::string RunSession::WholeOutage() const {
   if (!Violates(*kept_, "majority-serves")) return "";
   const auto whole = tools::Run(experiment_, {.seed = kept_->seed, .stop = &StopRequested(), .keep_going = true});
-  if (!whole.ok() || !whole->service || !whole->cut_short.empty()) return "";
+  if (!whole.ok() || !whole->service || !whole->cut_short.empty() || whole->service->longest == core::Duration{})
+    return "";
   return "outage        if the run continues to its end, no client is served for " + Seconds(whole->service->longest) +
          " from " + Seconds(whole->service->longest_from) + "\n";
 }

@@ -16,7 +16,12 @@ void IncidentTotals::Add(const sim::Report& report) {
   }
   if (TakesRequests(report)) {
     answered += report.requests->answered;
-    ended += report.requests->answered + report.requests->refused + report.requests->timed_out;
+    ended += EndedRequests(report);
+  }
+  if (report.service && (TakesRequests(report) || report.spans)) {
+    storm_microseconds += static_cast<std::uint64_t>(report.service->storm / std::chrono::microseconds(1));
+    outage_microseconds += static_cast<std::uint64_t>(report.service->unserved / std::chrono::microseconds(1));
+    longest_outage = std::max(longest_outage, report.service->longest);
   }
   if (!report.measures) return;
   if (!detection) detection = Detection{};

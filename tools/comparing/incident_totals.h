@@ -19,9 +19,11 @@ struct IncidentTotals {
     core::Duration longest{};
   };
 
-  std::optional<std::uint64_t> elections{};  // that were won; unset: the protocol has no leader
-  std::uint64_t answered = 0, ended = 0;     // requests, as `expect.availability` counts them
-  std::optional<Detection> detection{};      // unset: the protocol declares nobody dead
+  std::optional<std::uint64_t> elections{};                       // that were won; unset: the protocol has no leader
+  std::uint64_t answered = 0, ended = 0;                          // requests, as `expect.availability` counts them
+  std::optional<Detection> detection{};                           // unset: the protocol declares nobody dead
+  std::uint64_t storm_microseconds = 0, outage_microseconds = 0;  // see sim/observers/outages.h
+  core::Duration longest_outage{};
 
   // The run had RunExtras::has_measures.
   void Add(const sim::Report& report);

@@ -23,6 +23,7 @@
 #include "tools/experiments/hints.h"
 #include "tools/experiments/names.h"
 #include "tools/experiments/notes.h"
+#include "tools/experiments/service_targets.h"
 #include "tools/experiments/validation.h"
 #include "tools/verdicts/verdict.h"
 
@@ -126,6 +127,7 @@ Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::Rec
   experiment.inputs = scenarios::InputsOfPrograms(scenario);
   ResolveSettle(*experiment.protocol, scenario);
   experiment.scenario = std::move(scenario);
+  internal::NameServices(experiment);
   return experiment;
 }
 
@@ -164,6 +166,7 @@ absl::StatusOr<Experiment> Prepare(scenarios::LoadedScenario scenario, const std
   experiment.left_out = std::move(left_out);
   experiment.notes = NotesOn(experiment);
   experiment.inputs.insert(experiment.inputs.end(), {experiment.scenario.origin.file, embedded ? "" : source});
+  if (absl::Status services = internal::CheckServiceTargets(experiment); !services.ok()) return services;
   if (absl::Status length = internal::CheckRecordingLength(experiment); !length.ok()) return length;
   if (absl::Status envelopes = internal::CheckEnvelopes(experiment); !envelopes.ok()) return envelopes;
   return experiment;

@@ -72,6 +72,10 @@ class Limits {
     if (!typed.max_median_spread().empty()) Note("expect.max_median_spread");
     if (typed.max_messages_per_operation() > 0) Note("expect.max_messages_per_operation");
     if (!drawn_.proto.run().serve_within().empty()) Note("run.serve_within");
+    if (!typed.max_duplicated().empty()) Note("expect.max_duplicated");
+    if (!typed.max_partial_traces().empty()) Note("expect.max_partial_traces");
+    expect().clear_max_duplicated();
+    expect().clear_max_partial_traces();
     expect().clear_availability();
     expect().clear_max_spread();
     expect().clear_max_median_spread();

@@ -130,10 +130,20 @@ std::vector<std::string> NodeNamesOf(const Experiment& experiment) {
     names.resize(experiment.scenario.plan.nodes);
     if (names.size() < FirstApplicationOf(experiment)) add("backend");
   }
+  for (std::string& service : ServiceNamesOf(experiment)) {
+    if (!service.empty()) add(std::move(service));
+  }
+  return names;
+}
+
+std::vector<std::string> ServiceNamesOf(const Experiment& experiment) {
+  const collector::Traffic& traffic = *experiment.traffic;
   const collector::Assignment assignment = collector::Assign(traffic);
+  std::vector<std::string> names(FirstApplicationOf(experiment));
   for (std::uint32_t i = 0; i < assignment.applications(); ++i) {
-    add(i < assignment.replaying ? ServiceName(traffic.recorded[assignment.recorded[i].front()].batch.service())
-                                 : absl::StrCat("service-", i - assignment.replaying));
+    names.push_back(i < assignment.replaying
+                        ? ServiceName(traffic.recorded[assignment.recorded[i].front()].batch.service())
+                        : absl::StrCat("service-", i - assignment.replaying));
   }
   return names;
 }

@@ -17,6 +17,8 @@ namespace tools {
 
 // As sim::Report::node_names has them. The experiment must be no swarm.
 std::vector<std::string> NodeNamesOf(const Experiment& experiment);
+// By node number; empty for a node that is no application. The experiment must have traffic.
+std::vector<std::string> ServiceNamesOf(const Experiment& experiment);
 std::string NameOfNode(const std::vector<std::string>& names, std::uint32_t node);
 // Puts "gateway/0" in place of the word "n5".
 std::string WithNodeNames(std::string_view text, const std::vector<std::string>& names);

@@ -36,6 +36,7 @@ void Add(const sim::MessageCounts& from, sim::MessageCounts& to) {
   to.dead += from.dead;
   to.corrupted += from.corrupted;
   to.overflowed += from.overflowed;
+  to.retransmitted += from.retransmitted;
   to.held_back += from.held_back;
 }
 

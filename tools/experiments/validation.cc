@@ -304,6 +304,11 @@ absl::Status CheckLosses(const scenarios::LoadedScenario& scenario) {
     return absl::InvalidArgumentError(
         scenario.where.Error("expect.max_clock_skew", "without a `traces` block there are no spans to stamp"));
   }
+  if ((plan.max_partial_traces || plan.max_duplicated) && (!scenario.traces || plan.programs)) {
+    return absl::InvalidArgumentError(
+        scenario.where.Error(plan.max_duplicated ? "expect.max_duplicated" : "expect.max_partial_traces",
+                             "it needs a `traces` block, and simulated collectors instead of programs"));
+  }
   std::string problem;
   if (named && !plan.max_dropped)
     problem = "span-delivery judges this share of spans: \"0%\" allows none to be dropped";

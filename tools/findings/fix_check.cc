@@ -46,7 +46,7 @@ Experiment Extended(Experiment experiment, core::Duration more) {
   plan.storm += more;
   plan.workload.sent.reset();
   plan.settle = std::max<core::Duration>(plan.settle, kUsualSettle);
-  plan.settles_until_done = plan.follows_progress = true;
+  plan.settles_until_done = plan.follows_progress = plan.awaits_late_spans = true;
   return experiment;
 }
 

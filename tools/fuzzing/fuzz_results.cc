@@ -108,14 +108,37 @@ void PrintSpans(const SpanTotals& totals, faultline::tools::Spans& proto) {
   proto.set_children(totals.children);
   proto.set_early_children(totals.early_children);
   proto.set_most_early_ns(static_cast<std::uint64_t>(totals.most_early.count()));
+  proto.set_accounted_lost(totals.accounted_lost);
+  proto.set_acknowledged_lost(totals.acknowledged_lost);
+  proto.set_duplicated(totals.duplicated);
+  for (const auto& [cause, spans] : totals.losses) {
+    faultline::tools::Spans::Loss& loss = *proto.add_losses();
+    loss.set_at(cause.first);
+    loss.set_reason(cause.second);
+    loss.set_spans(spans);
+  }
+  proto.set_ended_at_first_loss(totals.ended_at_first_loss);
 }
 
 SpanTotals ParseSpans(const faultline::tools::Spans& proto) {
   const core::Duration most_early{
       static_cast<std::int64_t>(std::min<std::uint64_t>(proto.most_early_ns(), INT64_MAX / 2))};
-  return {proto.runs(),     proto.runs_with_loss(), proto.spans(),
-          proto.lost(),     proto.traces(),         proto.incomplete_traces(),
-          proto.children(), proto.early_children(), most_early};
+  sim::SpanLosses losses;
+  for (const auto& loss : proto.losses()) losses[{loss.at(), loss.reason()}] += loss.spans();
+  return {proto.runs(),
+          proto.runs_with_loss(),
+          proto.spans(),
+          proto.lost(),
+          proto.traces(),
+          proto.incomplete_traces(),
+          proto.children(),
+          proto.early_children(),
+          most_early,
+          proto.accounted_lost(),
+          std::min(proto.acknowledged_lost(), proto.lost()),
+          proto.duplicated(),
+          losses,
+          proto.ended_at_first_loss()};
 }
 
 void ParseTargets(const Proto& proto, FuzzResults& results) {

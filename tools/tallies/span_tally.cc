@@ -14,6 +14,19 @@ invariants::SpanSet UnionOf(const auto& stores) {
   return all;
 }
 
+std::optional<core::Fingerprint> MissingPartOfTrace(const invariants::SpanSet& lost, const invariants::SpanSet& arrived,
+                                                    const invariants::SpanIndex& index) {
+  invariants::SpanSet traces;
+  arrived.ForEach([&](std::uint32_t span) {
+    if (!lost.Has(span) && index.TraceOf(span) != invariants::Numbering::kNone) traces.Mark(index.TraceOf(span));
+  });
+  std::optional<core::Fingerprint> first;
+  lost.ForEach([&](std::uint32_t span) {
+    if (!first && traces.Has(index.TraceOf(span))) first = index.ContentOf(span);
+  });
+  return first;
+}
+
 }  // namespace
 
 SpanTally::SpanTally() = default;
@@ -25,15 +38,27 @@ void SpanTally::On(core::NodeId node, const facts::SpanEmitted&, const Logs& log
   ++counts_.emitted;
   ++held_[node];
   waiting_[node].Mark(logs.ledger().span());
-  counts_.duplicates += !emitted_.Mark(logs.ledger().span());
+  if (!emitted_.Mark(logs.ledger().span())) {
+    ++counts_.duplicates;
+    repeats_.Increment(logs.ledger().span());
+  }
   counts_.traces += traces_.Mark(logs.ledger().index().trace());
 }
 void SpanTally::On(core::NodeId node, const facts::SpanConfirmed&, const Logs& logs) {
+  confirmed_.Mark(logs.ledger().span());
   --held_[node];
   waiting_[node].Remove(logs.ledger().span());
 }
 void SpanTally::On(core::NodeId, const facts::SpanAcknowledged&, const Logs& logs) {
-  counts_.acknowledged += acknowledged_.Mark(logs.ledger().span());
+  const std::uint32_t span = logs.ledger().span();
+  if (acknowledged_.Mark(span)) {
+    ++counts_.acknowledged;
+  } else if (const std::uint64_t repeats = repeats_[span]; repeats > 0) {
+    repeats_.Set(span, repeats - 1);
+  } else {
+    duplicated_.Mark(span);
+    ++extra_copies_;
+  }
 }
 void SpanTally::On(core::NodeId node, const facts::SpanStored&, const Logs& logs) {
   stored_[logs.StoreOf(node)].Mark(logs.ledger().span());
@@ -42,6 +67,7 @@ void SpanTally::On(core::NodeId node, const facts::InCore&, const Logs& logs) { 
 
 void SpanTally::On(core::NodeId node, const facts::SpanDropped& f, const Logs& logs) {
   ++dropped_[static_cast<std::size_t>(f.reason)];
+  given_up_[static_cast<std::size_t>(f.reason)].Mark(logs.ledger().span());
   --held_[node];
   waiting_[node].Remove(logs.ledger().span());
 }
@@ -50,7 +76,7 @@ void SpanTally::On(core::NodeId node, const facts::SpanDropped& f, const Logs& l
 void SpanTally::On(core::NodeId node, const facts::Crashed&, const Logs& logs) {
   if (!logs.store_is_shared()) stored_[node] = {};
   dropped_[static_cast<std::size_t>(facts::DiscardReason::kCrash)] += std::exchange(held_[node], 0);
-  waiting_[node] = {};
+  given_up_[static_cast<std::size_t>(facts::DiscardReason::kCrash)].Add(std::exchange(waiting_[node], {}));
 }
 
 void SpanTally::On(core::NodeId node, const facts::StoreEmptied&, const Logs&) { stored_[node] = {}; }
@@ -71,7 +97,15 @@ sim::SpanCounts SpanTally::Counts() const {
   return counts;
 }
 
-sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
+std::optional<sim::SpanCounts> SpanTally::CountsIfUnheldAreLost(const Logs& logs) const {
+  invariants::SpanSet unheld = acknowledged_;
+  for (const invariants::SpanSet& store : stored_.values) unheld.Subtract(store);
+  if (unheld.Count() == 0) return std::nullopt;
+  return CountsWith(unheld, logs);
+}
+
+// `vanished`: the spans that the cluster has acknowledged, and lost.
+sim::SpanCounts SpanTally::CountsWith(const invariants::SpanSet& vanished, const Logs& logs) const {
   const invariants::SpanLedger& ledger = logs.ledger();
   sim::SpanCounts counts = Counts();
   if (core_.empty()) {  // the run ended before the healing chose a core
@@ -80,7 +114,9 @@ sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
     counts.stored = kept.Count();
   }
   invariants::SpanSet incomplete;
-  const invariants::SpanSet lost = LostSpans(ledger);
+  invariants::SpanSet lost = LostSpans(ledger);
+  lost.Add(vanished);
+  counts.account = AccountOf(lost, vanished, ledger);
   if (!ledger.has_tiers) counts.fates = FatesOfTraces(lost, ledger);
   lost.ForEach([&](std::uint32_t span) {
     ++counts.lost;
@@ -92,9 +128,42 @@ sim::SpanCounts SpanTally::Counts(const Logs& logs) const {
   return counts;
 }
 
+// With tiers, TierTally has the other fates.
+sim::SpanAccount SpanTally::AccountOf(const invariants::SpanSet& lost, const invariants::SpanSet& vanished,
+                                      const invariants::SpanLedger& ledger) const {
+  sim::SpanAccount account{.duplicated = duplicated_.Count(), .extra_copies = extra_copies_};
+  invariants::SpanSet promised = confirmed_;
+  promised.Add(vanished);
+  promised.Intersect(lost);
+  account.acknowledged_lost = promised.Count();
+  if (vanished.Count() > 0) account.lost[{"cluster", "disk_lost"}] = vanished.Count();
+  duplicated_.ForEach([&](std::uint32_t span) {
+    if (!account.a_duplicate) account.a_duplicate = ledger.index().ContentOf(span);
+  });
+  if (lost.Count() > 0) account.a_missing_part = MissingPartOfTrace(lost, acknowledged_, ledger.index());
+  if (ledger.has_tiers) return account;
+  invariants::SpanSet unexplained = lost;
+  unexplained.Subtract(vanished);
+  for (std::size_t reason = 0; reason < given_up_.size(); ++reason) {
+    const std::uint64_t before = unexplained.Count();
+    unexplained.Subtract(given_up_[reason]);
+    if (const std::uint64_t spans = before - unexplained.Count(); spans > 0)
+      account.lost[{"application", std::string(facts::kDiscardReasonNames[reason])}] = spans;
+  }
+  if (unexplained.Count() > 0) account.lost[{"cluster", "confirmed_without_storing"}] = unexplained.Count();
+  invariants::SpanSet stored = UnionOf(stored_.values);
+  stored.Add(acknowledged_);
+  stored.Intersect(emitted_);
+  stored.Subtract(lost);
+  account.stored = stored.Count();
+  account.in_flight = emitted_.Count() - account.stored - lost.Count();
+  return account;
+}
+
 sim::TraceCounts SpanTally::FatesOfTraces(const invariants::SpanSet& lost, const invariants::SpanLedger& ledger) const {
   invariants::SpanSet arrived = UnionOf(stored_.values);
   arrived.Add(acknowledged_);
+  arrived.Subtract(lost);
   invariants::SpanSet with_lost, with_arrived, in_flight;  // traces
   emitted_.ForEach([&](std::uint32_t span) {
     invariants::SpanSet& absent = lost.Has(span) ? with_lost : in_flight;

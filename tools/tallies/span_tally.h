@@ -65,9 +65,15 @@ class SpanTally {
 
   sim::SpanCounts Counts() const;
   // With the lost spans and the timestamps, for which it needs the logs that observed the facts.
-  [[nodiscard]] sim::SpanCounts Counts(const Logs& logs) const;
+  [[nodiscard]] sim::SpanCounts Counts(const Logs& logs) const { return CountsWith({}, logs); }
+  // The same if each acknowledged span that no node holds in memory is lost, and not merely unread on a disk. None:
+  // there is no such span.
+  [[nodiscard]] std::optional<sim::SpanCounts> CountsIfUnheldAreLost(const Logs& logs) const;
 
  private:
+  [[nodiscard]] sim::SpanCounts CountsWith(const invariants::SpanSet& vanished, const Logs& logs) const;
+  [[nodiscard]] sim::SpanAccount AccountOf(const invariants::SpanSet& lost, const invariants::SpanSet& vanished,
+                                           const invariants::SpanLedger& ledger) const;
   [[nodiscard]] sim::TraceCounts FatesOfTraces(const invariants::SpanSet& lost,
                                                const invariants::SpanLedger& ledger) const;
   [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
@@ -82,6 +88,10 @@ class SpanTally {
   std::set<core::NodeId> core_;
   std::optional<facts::MembershipAdopted> members_;  // the latest; none: the protocol announces no membership
   std::set<std::uint64_t> broken_;                   // requests
+  invariants::SpanSet confirmed_, duplicated_;
+  std::array<invariants::SpanSet, facts::kDiscardReasonNames.size()> given_up_{};  // by reason
+  invariants::Column repeats_;  // by span: its further emissions, less its further arrivals
+  std::uint64_t extra_copies_ = 0;
 };
 
 // A panel that also counts spans.

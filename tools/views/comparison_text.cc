@@ -309,8 +309,7 @@ Field RecoveryTimeout(const Lapses& lapses) {
 }
 
 void AddLapses(Rows& rows) {
-  rows.Heading(
-      "unavailable: no commit or reply for longer than the protocol's recovery timeout while a request is pending");
+  rows.Heading("unavailable: outages, in which attempts keep failing and no caller is served");
   rows.Add("  recovery timeout",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
   rows.Add("  of the storm", [](const ProtocolResult& standing) {

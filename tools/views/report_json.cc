@@ -9,6 +9,7 @@
 #include "tools/views/json_fields.h"
 #include "tools/views/monitor_json.h"
 #include "tools/views/programs_report.h"
+#include "tools/views/span_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
 
@@ -29,6 +30,7 @@ void Write(const sim::MessageCounts& messages, Writer& out) {
   out.Whole("corrupted", messages.corrupted);
   out.Whole("overflowed", messages.overflowed);
   out.Whole("held_back", messages.held_back);
+  out.Whole("retransmitted", messages.retransmitted);
   out.EndObject();
 }
 
@@ -62,6 +64,10 @@ void Write(const sim::ServiceReport& service, Writer& out) {
   out.Time("unserved_ns", service.unserved);
   out.Time("longest_outage_ns", service.longest);
   out.Time("longest_outage_from_ns", service.longest_from);
+  out.Time("storm_ns", service.storm);
+  out.Time("threshold_ns", service.threshold);
+  out.Time("slow_start_ns", service.slow_start);
+  out.Whole("available_ppm", service.available_per_billion() / 1000);
   out.EndObject();
 }
 
@@ -126,6 +132,7 @@ void Write(const sim::SpanCounts& spans, Writer& out) {
   out.Whole("children", spans.children);
   out.Whole("early_children", spans.early_children);
   out.Time("most_early_ns", spans.most_early);
+  if (spans.account) WriteSpanAccount(*spans.account, out);
   out.EndObject();
 }
 

@@ -121,6 +121,7 @@ std::string MessagesLine(const sim::MessageCounts& m) {
                      Grouped(m.dead) + " to nodes that were down";
   if (m.corrupted > 0) line += ", " + Grouped(m.corrupted) + " corrupted and refused";
   if (m.overflowed > 0) line += ", " + Grouped(m.overflowed) + " dropped by full queues";
+  if (m.retransmitted > 0) line += ", " + Grouped(m.retransmitted) + " sent again by TCP";
   if (m.held_back > 0) line += ", " + Grouped(m.held_back) + " held back for full queues";
   return line + "\n";
 }
@@ -130,18 +131,17 @@ std::string RequestsLine(const sim::RequestCounts& r) {
          " refused, " + Grouped(r.timed_out) + " timed out\n";
 }
 
-// Availability is the share of waiting time in which answers came within the protocol's recovery timeout. Exporters
-// back off for longer than that, so for them only the longest outage is printed, if it exceeds that timeout.
+// Exporters ask too seldom for a share of 100 % to mean much, so they get the line only after an outage.
 std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
-  if (s.waited.count() == 0 || (exporters && s.unserved.count() == 0)) return "";
-  constexpr std::int64_t kPerMille = 1000;
-  const std::int64_t served =
-      kPerMille - static_cast<std::int64_t>(static_cast<__int128>(kPerMille) * s.unserved.count() / s.waited.count());
-  if (exporters)
-    return Label("outage") + "no export was answered for " + Seconds(s.longest) + " from " + Seconds(s.longest_from) +
-           "\n";
-  return Label("available") + std::to_string(served / 10) + "." + std::to_string(served % 10) + " %, longest outage " +
-         Seconds(s.longest) + " from " + Seconds(s.longest_from) + "\n";
+  const bool has_outage = s.longest > core::Duration{};
+  if (s.waited.count() == 0 || (exporters && !has_outage)) return "";
+  const std::uint32_t per_mille = s.available_per_billion() / 1'000'000;
+  const std::string share = absl::StrCat(per_mille / 10, ".", per_mille % 10, " %");
+  const std::string start = s.slow_start > core::Duration{} ? "; the first answer took " + Seconds(s.slow_start) : "";
+  if (!has_outage) return Label("available") + share + ", no outage" + start + "\n";
+  const std::string outage = Seconds(s.longest) + " from " + Seconds(s.longest_from);
+  if (exporters) return Label("outage") + "no export was answered for " + outage + "; available " + share + "\n";
+  return Label("available") + share + ", longest outage " + outage + start + "\n";
 }
 
 std::string DiskLines(const sim::DiskCounts& d, std::uint64_t halted) {
@@ -159,6 +159,7 @@ std::string SpansLines(const sim::SpanCounts& s) {
   if (s.duplicates != 0) text += " (" + Grouped(s.duplicates) + " repeats)";
   text += ", " + Grouped(s.acknowledged) + " acknowledged, " + Grouped(s.in_flight) + " in flight, " +
           Count(s.traces, "trace") + "\n";
+  if (s.account) return text + LossLines(s.account->lost);
   for (const auto& [reason, number] : s.dropped) text += Label("") + Grouped(number) + " dropped: " + reason + "\n";
   return text;
 }

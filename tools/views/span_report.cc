@@ -1,16 +1,30 @@
 #include "tools/views/span_report.h"
 
 #include <chrono>
+#include <string>
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
+#include "scenarios/format/text.h"
 #include "tools/support/number_text.h"
 
 namespace tools {
 namespace {
 
+constexpr const char* kIndent = "              ";
+
+// A run that ends at its first lost span cannot count the others.
+std::string AcknowledgedText(const SpanTotals& totals) {
+  const std::uint64_t least = totals.acknowledged_lost + totals.ended_at_first_loss;
+  if (least == 0) return "no acknowledged span";
+  return (totals.ended_at_first_loss > 0 ? "at least " : "") + Count(least, "acknowledged span");
+}
+
 std::string LossText(const SpanTotals& totals) {
-  std::string text = absl::StrCat(Grouped(totals.lost), " of ", Count(totals.spans, "span"));
+  if (totals.lost == 0 && totals.ended_at_first_loss > 0) return AcknowledgedText(totals);
+  const bool is_accounted = totals.lost > 0 && totals.accounted_lost == totals.lost;
+  std::string text = absl::StrCat(is_accounted ? AcknowledgedText(totals) + "; in all, " : "", Grouped(totals.lost),
+                                  " of ", Count(totals.spans, "span"));
   if (totals.runs > 1 && totals.lost > 0) absl::StrAppend(&text, ", in ", Count(totals.runs_with_loss, "run"));
   return absl::StrCat(text, "; ", Grouped(totals.incomplete_traces), " of ", Count(totals.traces, "trace"),
                       " incomplete");
@@ -25,7 +39,7 @@ std::string StampsText(const SpanTotals& totals) {
 
 std::string LossLimitText(const SpanTotals& totals, const sim::Plan* plan) {
   if (totals.lost == 0) return "";
-  if (plan == nullptr) return "expect.max_dropped limits the losses of a scenario";
+  if (plan == nullptr) return "a full queue or a crash may lose spans, unless expect.max_dropped limits that";
   if (!plan->max_dropped) return "--set expect.max_dropped=0% makes any loss a failure";
   return "expect.max_dropped allows " + core::FormatPartsPerBillion(plan->max_dropped->parts_per_billion);
 }
@@ -40,7 +54,47 @@ std::string StampsLimitText(const SpanTotals& totals, const sim::Plan* plan) {
 }  // namespace
 
 std::string BriefLossText(const SpanTotals& totals) {
-  return absl::StrCat(Count(totals.lost, "span"), " lost, ", Count(totals.incomplete_traces, "trace"), " incomplete");
+  const std::string traces = Count(totals.incomplete_traces, "trace") + " incomplete";
+  if (totals.accounted_lost != totals.lost) return absl::StrCat(Count(totals.lost, "span"), " lost, ", traces);
+  const std::uint64_t others = totals.lost - totals.acknowledged_lost;
+  return absl::StrCat(AcknowledgedText(totals), " lost", others > 0 ? ", " + Grouped(others) + " unacknowledged" : "",
+                      "; ", traces);
+}
+
+std::string LossLines(const sim::SpanLosses& losses) {
+  std::string text;
+  for (const auto& [cause, spans] : losses) {
+    absl::StrAppend(&text, kIndent, Grouped(spans), " lost at ",
+                    scenarios::Printable(cause.first + ": " + cause.second), "\n");
+  }
+  return text;
+}
+
+void WriteLosses(std::string_view key, const sim::SpanLosses& losses, FieldWriter& out) {
+  out.Key(key);
+  out.BeginArray();
+  for (const auto& [cause, spans] : losses) {
+    out.BeginObject();
+    out.Text("at", cause.first);
+    out.Text("reason", cause.second);
+    out.Whole("spans", spans);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+void WriteSpanAccount(const sim::SpanAccount& account, FieldWriter& out) {
+  out.Key("account");
+  out.BeginObject();
+  out.Whole("stored", account.stored);
+  out.Whole("sampled_out", account.sampled_out);
+  out.Whole("in_flight", account.in_flight);
+  WriteLosses("lost", account.lost, out);
+  out.Whole("acknowledged_lost", account.acknowledged_lost);
+  out.Whole("duplicated", account.duplicated);
+  out.Whole("extra_copies", account.extra_copies);
+  out.Flag("ended_at_first_loss", account.ended_at_first_loss);
+  out.EndObject();
 }
 
 // A single run that lost nothing has said so in its counts of spans.
@@ -48,9 +102,15 @@ std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan) {
   std::string text;
   const auto add = [&text](const char* label, const std::string& counts, const std::string& limit) {
     absl::StrAppend(&text, label, counts, "\n");
-    if (!limit.empty()) absl::StrAppend(&text, "              ", limit, "\n");
+    if (!limit.empty()) absl::StrAppend(&text, kIndent, limit, "\n");
   };
-  if (totals.lost > 0 || totals.runs > 1) add("  lost        ", LossText(totals), LossLimitText(totals, plan));
+  if (totals.lost > 0 || totals.runs > 1 || totals.ended_at_first_loss > 0) {
+    add("  lost        ", LossText(totals), "");
+    if (totals.runs > 1) text += LossLines(totals.losses);
+    if (totals.lost > 0) add(kIndent, LossLimitText(totals, plan), "");
+  }
+  if (totals.duplicated > 0)
+    add("  duplicated  ", Count(totals.duplicated, "span") + " reached the backend more than once", "");
   if (totals.children > 0) add("  timestamps  ", StampsText(totals), StampsLimitText(totals, plan));
   return text;
 }
@@ -75,6 +135,9 @@ void WriteSpanTotals(const SpanTotals& totals, FieldWriter& out) {
   out.Whole("children", totals.children);
   out.Whole("early_children", totals.early_children);
   out.Time("most_early_ns", totals.most_early);
+  out.Whole("acknowledged_lost", totals.acknowledged_lost);
+  out.Whole("duplicated", totals.duplicated);
+  WriteLosses("losses", totals.losses, out);
   out.EndObject();
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "sim/plan.h"
 #include "tools/tallies/span_totals.h"
@@ -22,5 +23,10 @@ std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan);
 void AddSpanTotals(const SpanTotals& totals, const sim::Plan* plan, TestCase& test);
 // Writes nothing if no run had traces.
 void WriteSpanTotals(const SpanTotals& totals, FieldWriter& out);
+
+// A line for each place and reason.
+std::string LossLines(const sim::SpanLosses& losses);
+void WriteLosses(std::string_view key, const sim::SpanLosses& losses, FieldWriter& out);
+void WriteSpanAccount(const sim::SpanAccount& account, FieldWriter& out);
 
 }  // namespace tools

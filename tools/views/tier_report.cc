@@ -9,6 +9,7 @@
 #include "tools/views/columns.h"
 #include "tools/views/incident_report.h"
 #include "tools/views/report_text.h"
+#include "tools/views/span_report.h"
 
 namespace tools {
 namespace {
@@ -99,16 +100,7 @@ void WriteTiers(const sim::TierCounts& counts, FieldWriter& out) {
     out.Whole("stored", at.stored);
     out.Whole("sampled_out", at.sampled_out);
     out.Whole("in_flight", at.in_flight);
-    out.Key("lost");
-    out.BeginArray();
-    for (const auto& [cause, spans] : at.lost) {
-      out.BeginObject();
-      out.Text("at", cause.first);
-      out.Text("reason", cause.second);
-      out.Whole("spans", spans);
-      out.EndObject();
-    }
-    out.EndArray();
+    WriteLosses("lost", at.lost, out);
     out.EndObject();
   }
   out.EndArray();

@@ -1,22 +1,20 @@
 // TCP's timers: retransmission (RFC 6298), probes, delayed ACKs and the waits after a close. Limits are from tcp(7).
 #include <algorithm>
 
+#include "sim/model/tcp_timeouts.h"
 #include "sim/programs/net/tcp.h"
 
 namespace sim::programs::net {
 namespace {
 
-constexpr Duration kLeastTimeout = std::chrono::milliseconds(200);  // TCP_RTO_MIN
-constexpr Duration kMostTimeout = std::chrono::seconds(120);        // TCP_RTO_MAX
-constexpr Duration kTimeWaitLength = std::chrono::seconds(60);      // TCP_TIMEWAIT_LEN
-constexpr int kSynAckRetries = 5;                                   // tcp_synack_retries
-constexpr int kDataRetries = 15;                                    // tcp_retries2
-constexpr int kOrphanRetries = 8;                                   // tcp_orphan_retries
+using tcp::BackedOff;
+using tcp::kDataRetries;
+using tcp::kLeastTimeout;
+using tcp::kMostTimeout;
 
-constexpr Duration BackedOff(Duration timeout, int times) {
-  for (; times > 0 && timeout < kMostTimeout; --times) timeout *= 2;
-  return std::min(timeout, kMostTimeout);
-}
+constexpr Duration kTimeWaitLength = std::chrono::seconds(60);  // TCP_TIMEWAIT_LEN
+constexpr int kSynAckRetries = 5;                               // tcp_synack_retries
+constexpr int kOrphanRetries = 8;                               // tcp_orphan_retries
 
 // Linux turns a number of retries into the time that they take from the least timeout (tcp_model_timeout).
 constexpr Duration TimeForRetries(int retries) {

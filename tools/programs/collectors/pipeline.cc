@@ -32,6 +32,7 @@ struct PipelineTally {
   [[nodiscard]] sim::SpanCounts Counts() const {
     sim::SpanCounts counts = logs != nullptr ? spans.Counts(*logs) : spans.Counts();
     counts.stored = arrived.Count();
+    counts.account.reset();  // the inside of a program is unknown
     const invariants::PipelineView::Losses losses = view.LossesBeside(arrived);
     if (losses.refused > 0) counts.dropped["refused"] += losses.refused;
     if (losses.rejected > 0) counts.dropped["rejected"] += losses.rejected;

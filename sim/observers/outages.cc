@@ -1,0 +1,90 @@
+#include "sim/observers/outages.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "sim/time_bounds.h"
+
+namespace sim {
+
+OutageRule OutageRule::Of(const Plan& plan) {
+  constexpr core::Duration kLeastThreshold = std::chrono::milliseconds(500);
+  constexpr int kRoundTrips = 4;  // to a member, to its leader, to a quorum, and one to spare
+  const core::Duration to_caller = (plan.workload.clients > 0 ? plan.client : plan.exporter).latency.Longest();
+  const core::Duration request = kRoundTrips * AnswerOf(plan).longest + 2 * to_caller;
+  return {plan.normal_gap.value_or(std::max(kLeastThreshold, request)), IsLossy(plan.peer) && !plan.programs};
+}
+
+void Outages::Asked(std::uint32_t caller, core::TrueTime now) {
+  Failed(caller);
+  callers_[caller].asked_at = now;
+  callers_[caller].is_open = true;
+}
+
+void Outages::TimedOut(std::uint32_t caller) {
+  if (!IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed)) ++excused_;
+  Failed(caller);
+}
+
+void Outages::Failed(std::uint32_t caller) {
+  Caller& state = callers_[caller];
+  if (!state.is_open) return;
+  AddToSeries(caller);
+  state = {.pauses = state.pauses, .has_failed = IsProof(caller)};
+}
+
+void Outages::FaultBegan(core::TrueTime now) {
+  if (started_at_) return;
+  started_at_ = now;
+  served_at_ = now;
+  series_ = {};
+}
+
+void Outages::AddToSeries(std::uint32_t caller) {
+  const core::TrueTime asked_at = callers_[caller].asked_at;
+  if (!IsProof(caller) || asked_at < served_at_) return;
+  series_.first = series_.failures++ == 0 ? asked_at : std::min(series_.first, asked_at);
+  series_.last = std::max(series_.last, asked_at);
+}
+
+void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
+  constexpr std::uint32_t kFailures = 3, kFailuresUnderLoss = 5;
+  const bool is_served = served < callers_.size();
+  if (is_served && !started_at_) {
+    slow_start_ = series_.failures > 0 || now - callers_[served].asked_at > rule_.threshold ? now.time_since_epoch()
+                                                                                            : core::Duration{};
+    return;
+  }
+  for (std::uint32_t other = 0; other < callers_.size(); ++other) {
+    if (other != served && now - callers_[other].asked_at > rule_.threshold) AddToSeries(other);
+  }
+  const bool is_held = is_served && IsProof(served);
+  const core::TrueTime asked_at = is_held ? std::max(callers_[served].asked_at, served_at_) : now;
+  if (series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures)) {
+    if (asked_at - series_.last <= rule_.threshold) return Count(std::min(series_.first, asked_at), now);
+    Count(series_.first, series_.last);
+  }
+  Count(asked_at, now);
+}
+
+void Outages::Count(core::TrueTime from, core::TrueTime until) {
+  if (until - from <= rule_.threshold) return;
+  in_storm_ += std::min(until, storm_ends_) - std::min(from, storm_ends_);
+  if (until - from <= longest_) return;
+  longest_ = until - from;
+  longest_from_ = from.time_since_epoch();
+}
+
+void Outages::Measure(core::TrueTime now, ServiceReport& report) const {
+  Outages ended = *this;
+  ended.EndGap(static_cast<std::uint32_t>(callers_.size()), now);
+  report.storm = std::min(now, storm_ends_).time_since_epoch();
+  report.unserved = ended.in_storm_;
+  report.longest = ended.longest_;
+  report.longest_from = ended.longest_from_;
+  report.slow_start = slow_start_;
+  report.threshold = rule_.threshold;
+  report.excused_timeouts = excused_;
+}
+
+}  // namespace sim
