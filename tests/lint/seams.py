@@ -20,6 +20,7 @@ MAY_NAME_INVARIANTS = {
     "tools/binding/availability.cc": "it judges availability from the engine's counts, after the run",
     "tools/binding/availability.h": "it defines kAvailability",
     "tools/binding/bound.cc": "a run until a violation of availability must reach its end",
+    "tools/binding/span_account.cc": "it judges the limits on the account, which needs the verdict on completeness",
     "tools/commands/fuzz_command.cc": "JUnit has the totals of spans in the test of completeness",
     "tools/commands/list_command.cc": "a consistency of queues has the same name as the invariant exactly-once",
     "tools/commands/run_command.cc": "it measures a whole outage, and adds the totals of spans to JUnit",
@@ -36,6 +37,7 @@ MAY_NAME_INVARIANTS = {
     "tools/views/span_report.h": "it defines kOfCompleteness",
 }
 MAY_ASK_FOR_PROGRAMS = {
+    "scenarios/format/transport.h": "the simulated kernel has a TCP of its own",
     "scenarios/format/load.cc": "a cluster has either a protocol or programs",
     "scenarios/format/platform.cc": "only programs depend on the real machine's files",
     "scenarios/format/program_traces.cc": "only programs make their own spans",

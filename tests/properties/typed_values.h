@@ -70,6 +70,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Workload.sticky Workload.roaming", 12, "true"},
 
     {"Traces.source", 2, "sdk-shop-json|sdk-shop-proto", "skew-tolerance"},
+    {"Traces.transport", 20, "tcp|messages"},
     {"Traces.speed", 10, "1|10|1000"},
     {"Traces.exporter", 85},
     {"Generated.every", 70, "30ms|200ms..400ms|200ms|10s"},
@@ -199,6 +200,8 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Expect.pooled", 40, "true"},
     {"Expect.protocols", 10, "raft|gossip"},
     {"Expect.max_clock_skew", 40, "0s|100ms|24h", "timestamp-causality"},
+    {"Expect.max_partial_traces", 10, "0%|5%|100%", "partial-traces"},
+    {"Expect.max_duplicated", 10, "0%|5%|100%", "duplicate-spans"},
     {"Expect.max_dropped", 40, "0%|5%|100%", "span-delivery end-to-end-delivery"},
 });
 

@@ -144,7 +144,8 @@ TEST(Endpoints, OnlyAnSdkStaysWithACollectorThatIsDown) {
 // An SDK's timeout equals its deadline, so only a failure before the timeout leaves time for a retry.
 TEST(Endpoints, ARefusedOrResetConnectionFailsBeforeTheTimeout) {
   const auto gave_up = [](const std::string& kind) {
-    return Play({"traces.tiers=", "traces.exporter.like=sdk", "cluster.exports.latency=400ms"},
+    return Play({"traces.tiers=", "traces.exporter.like=sdk", "traces.transport=messages",
+                 "cluster.exports.latency=400ms"},
                 R"(faults { at: "2s" lasts: "2s" targets: "all" kind: )" + kind + "}")
         .spans->dropped["gave_up"];
   };

@@ -24,7 +24,7 @@ TEST(Callers, AClientWaitsFromItsFirstAttemptUntilItIsServed) {
   callers.Served(0, TrueTime{4s});
   EXPECT_EQ(callers.liveness.owed(), 0U);
   EXPECT_EQ(callers.service.Measured(TrueTime{9s}).waited, 3s);
-  EXPECT_EQ(callers.meter->Measured(TrueTime{9s}).unavailable, 3s);
+  EXPECT_EQ(callers.meter->Measured(TrueTime{9s}).waiting, 0U);
 }
 
 TEST(Callers, ServingARelayDoesNotServeTheApplication) {
@@ -35,7 +35,7 @@ TEST(Callers, ServingARelayDoesNotServeTheApplication) {
   EXPECT_EQ(callers.liveness.owed(), 5U);
   callers.Crashed(2, TrueTime{4s});
   EXPECT_EQ(callers.liveness.owed(), 0U);
-  EXPECT_EQ(callers.service.Measured(TrueTime{9s}).longest, 3s);
+  EXPECT_EQ(callers.service.Measured(TrueTime{9s}).waited, 3s);
 }
 
 }  // namespace

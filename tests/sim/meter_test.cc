@@ -1,4 +1,4 @@
-// The meter: when a cluster counts as unavailable, the cost of a commit, and when the cluster has healed. It is tested
+// The meter: the cost of a commit, and when the cluster has healed. It is tested
 // directly, and in a run, which it must not affect.
 #include "sim/observers/meter.h"
 
@@ -32,19 +32,9 @@ facts::RequestAcknowledged Acknowledges(std::uint64_t sequence, std::uint64_t in
   return {{ClientId{0}, sequence}, Index{index}};
 }
 
-TEST(Unavailable, OnlyWhileARequestIsPending) {
-  Meter meter = Cluster();
-  meter.Learn(0, UpTo(1), TrueTime{10s});
-  meter.Asked(kClient, 1, TrueTime{20s});
-  meter.Served(kClient, TrueTime{22s});
-  meter.Learn(0, UpTo(2), TrueTime{30s});
-  EXPECT_EQ(meter.Measured(TrueTime{30s}).unavailable, 2s);
-  EXPECT_EQ(meter.Measured(TrueTime{30s}).commits, 2u);
-}
-
 // Without consensus nothing is committed, so updates count instead. The cluster has healed when an update issued after
 // the storm is acknowledged.
-TEST(Unavailable, UpdatesCountAsCommitsWithoutConsensus) {
+TEST(Meter, UpdatesCountAsCommitsWithoutConsensus) {
   Meter meter = Cluster();
   const facts::UpdateName before{NodeId{0}, 1}, after{NodeId{0}, 2};
   meter.Learn(0, facts::UpdateIssued{before, {}}, TrueTime{1s});
@@ -65,19 +55,8 @@ TEST(Unavailable, UpdatesCountAsCommitsWithoutConsensus) {
   EXPECT_EQ(meter.Measured(TrueTime{17s}).commits, 2u);
 }
 
-TEST(Unavailable, OnlyGapsLongerThanTheRecoveryTimeoutCount) {
-  Meter meter = Cluster();
-  meter.Asked(kClient, 1, TrueTime{0s});
-  meter.Learn(0, UpTo(1), TrueTime{1s});
-  meter.Learn(0, UpTo(2), TrueTime{4s});
-  meter.Learn(0, UpTo(3), TrueTime{6s});
-  meter.BecomeIdle(kClient, TrueTime{7s});
-  EXPECT_EQ(meter.Measured(TrueTime{7s}).unavailable, 5s);
-  EXPECT_EQ(meter.Measured(TrueTime{7s}).longest_lapse, 3s);
-}
-
 // A node that catches up serves no client by doing so.
-TEST(Unavailable, ACommitCountsWhenTheFirstNodeLearnsOfIt) {
+TEST(Meter, ACommitCountsWhenTheFirstNodeLearnsOfIt) {
   Meter meter = Cluster();
   meter.Asked(kClient, 1, TrueTime{0s});
   meter.Learn(0, UpTo(5), TrueTime{1s});
@@ -85,28 +64,9 @@ TEST(Unavailable, ACommitCountsWhenTheFirstNodeLearnsOfIt) {
   meter.Learn(1, UpTo(5), TrueTime{3s});
   meter.Served(kClient, TrueTime{4s});
   EXPECT_EQ(meter.Measured(TrueTime{4s}).commits, 5u);
-  EXPECT_EQ(meter.Measured(TrueTime{4s}).unavailable, 3s);
 }
 
-// A refused client is still waiting, whether it retries immediately or later.
-TEST(Unavailable, ARefusedClientIsStillWaiting) {
-  Meter meter = Cluster();
-  meter.Asked(kClient, 1, TrueTime{0s});
-  meter.Asked(kClient, 2, TrueTime{2s});
-  meter.Served(kClient, TrueTime{4s});
-  EXPECT_EQ(meter.Measured(TrueTime{4s}).unavailable, 4s);
-}
-
-TEST(Unavailable, IsMeasuredOnlyDuringTheStorm) {
-  Meter meter = Cluster();
-  meter.Asked(kClient, 1, TrueTime{0s});
-  meter.EndStorm({0, 1}, TrueTime{5s});
-  meter.Served(kClient, TrueTime{50s});
-  EXPECT_EQ(meter.Measured(TrueTime{60s}).unavailable, 5s);
-  EXPECT_EQ(meter.Measured(TrueTime{60s}).storm, 5s);
-}
-
-TEST(Unavailable, AnApplicationWaitsUntilItsExportIsAnsweredOrGivenUp) {
+TEST(Meter, AnApplicationWaitsUntilItsExportIsAnsweredOrGivenUp) {
   Meter meter(1s, 1, 2, 0);
   meter.Asked(1, 0, TrueTime{0s});
   meter.Learn(1, facts::SpanDropped{{}, facts::DropReason::kQueueFull}, TrueTime{1s});
@@ -115,7 +75,6 @@ TEST(Unavailable, AnApplicationWaitsUntilItsExportIsAnsweredOrGivenUp) {
   meter.Learn(1, facts::SpanConfirmed{}, TrueTime{12s});
   meter.Asked(1, 0, TrueTime{20s});
   meter.Crashed(1, TrueTime{24s});
-  EXPECT_EQ(meter.Measured(TrueTime{30s}).unavailable, 9s);
   EXPECT_EQ(meter.Measured(TrueTime{30s}).waiting, 0u);
 }
 

@@ -19,16 +19,13 @@ TEST(Service, AGapIsTimeWithAPendingRequestAndNoReply) {
   service.Wait(false, TrueTime{3100ms});
   const ServiceReport report = service.Measured(TrueTime{10s});
   EXPECT_EQ(report.waited, 2100ms);
-  EXPECT_EQ(report.longest, 2s);
-  EXPECT_EQ(report.longest_from, 1050ms);
-  EXPECT_EQ(report.unserved, 2s) << "shorter gaps are normal operation";
 }
 
 TEST(Service, AnOngoingGapCounts) {
   Service service(100ms);
   service.Wait(true, TrueTime{1s});
   EXPECT_EQ(service.OwedBy(TrueTime{4s}), 3s);
-  EXPECT_EQ(service.Measured(TrueTime{4s}).longest, 3s);
+  EXPECT_EQ(service.Measured(TrueTime{4s}).waited, 3s);
 }
 
 TEST(Service, AGapIsExcusedWithoutAHealthyMajority) {
@@ -38,7 +35,7 @@ TEST(Service, AGapIsExcusedWithoutAHealthyMajority) {
   EXPECT_EQ(service.OwedBy(TrueTime{50s}), 1s);
   service.Disturbed(true, TrueTime{60s});
   EXPECT_EQ(service.OwedBy(TrueTime{62s}), 2s);
-  EXPECT_EQ(service.Measured(TrueTime{62s}).longest, 61s) << "an excused gap is still measured";
+  EXPECT_EQ(service.Measured(TrueTime{62s}).waited, 61s) << "an excused gap is still measured";
 }
 
 TEST(Service, AClientCutOffFromTheMajorityIsIgnored) {

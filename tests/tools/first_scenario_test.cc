@@ -113,17 +113,18 @@ TEST_F(FirstScenario, EveryReportTellsTheLostSpans) {
   const std::string lossy = std::string("first.txtpb --set run.settle=216s") + kSmallQueue;
   const std::string json = Exits(0, "run --format json " + lossy);
   EXPECT_THAT(json, HasSubstr(R"("lost":"658","incomplete_traces":")"));
-  const std::string losses =
-      "658 spans lost, " + std::to_string(Number("incomplete_traces", json)) + " traces incomplete";
+  const std::string losses = "no acknowledged span lost, 658 unacknowledged; " +
+                             std::to_string(Number("incomplete_traces", json)) + " traces incomplete";
   const std::string text = Exits(0, "run --junit run.xml " + lossy);
   EXPECT_THAT(FirstLine(text), HasSubstr("holds; " + losses));
   EXPECT_THAT(text,
               AllOf(ContainsRegex("trace-completeness +holds[^\n]*" + losses), HasSubstr("expect.max_dropped=0%")));
-  EXPECT_THAT(Read("run.xml"), AllOf(HasSubstr("lost 658 of 1 116 spans"), HasSubstr("expect.max_dropped=0%")));
+  EXPECT_THAT(Read("run.xml"), AllOf(HasSubstr("lost no acknowledged span; in all, 658 of 1 116 spans"),
+                                     HasSubstr("expect.max_dropped=0%")));
   Exits(1, "run --set expect.max_dropped=0% " + lossy);
 
   const std::string total =
-      Found("([0-9][0-9 ]* spans lost, [0-9 ]+ traces)", FirstLine(Exits(0, "run --seeds 1..3 " + lossy)));
+      Found("([0-9][0-9 ]* unacknowledged; [0-9 ]+ traces)", FirstLine(Exits(0, "run --seeds 1..3 " + lossy)));
   EXPECT_THAT(Exits(0, "fuzz --runs 3 --junit fuzz.xml " + lossy), AllOf(HasSubstr(total), HasSubstr("in 3 runs")));
   EXPECT_THAT(Read("fuzz.xml"), HasSubstr("in 3 runs"));
   EXPECT_THAT(Exits(0, "merge found"), HasSubstr(total));

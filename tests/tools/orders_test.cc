@@ -219,7 +219,7 @@ TEST(OneLink, LosesEverythingInOneDirection) {
   }
 }
 
-TEST(OneLink, ItsOtherEndIsANodeOrARegion) {
+TEST(OneLink, ItsOtherEndIsOneTarget) {
   const auto with = [](const std::string& place) {
     return Read(
         With(R"(faults { kind: "partition" at: "2s" targets: "n2" params { key: "with" value: ")" + place + "\" } }"));

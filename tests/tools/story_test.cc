@@ -80,7 +80,7 @@ INSTANTIATE_TEST_SUITE_P(
 TEST(Stories, ASpanHasOneSpellingInTheReportTheStoryAndTheSeedFile) {
   const Workspace here;
   const std::string report = here.Exits(0, "run full_queues --set expect.violates=span-delivery --save a.seed");
-  EXPECT_THAT(report, ContainsRegex("service-[0-9] emits the span.*pause.*service-[0-9] drops the span: "));
+  EXPECT_THAT(report, ContainsRegex("pause.*service-[0-9] emits the span.*service-[0-9] drops the span: "));
   const std::string story = here.Exits(0, "explain --no-odds " + Cause("lost_span_tier"));
   const std::string span = FirstMatch(story, R"(span ([0-9a-f]{16} \(service-0, op-0\)) of trace)");
   EXPECT_THAT(story, HasSubstr("the span " + span + " of the trace"));

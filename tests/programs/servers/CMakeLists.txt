@@ -52,6 +52,10 @@ set(WRONG_READ "monitor: .(durability|linearizability)")
 faultline_defect(nats ${WRONG_READ} "kind: .(crash|hazard)")
 faultline_defect(redis_sentinel ${WRONG_READ} "kind: .partition")
 
+add_test(NAME server.lossy_sdk COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/lossy_sdk.py ${FAULTLINE_PROGRAM}
+  ${CMAKE_SOURCE_DIR}/build/services/node_modules)
+set_tests_properties(server.lossy_sdk PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+
 add_test(NAME server.models COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/models.py ${FAULTLINE_PROGRAM})
 set_tests_properties(server.models PROPERTIES TIMEOUT 900 SKIP_RETURN_CODE 77)
 

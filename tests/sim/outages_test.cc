@@ -1,0 +1,126 @@
+// Which waits of callers prove that the cluster could not serve.
+#include "sim/observers/outages.h"
+
+#include <chrono>
+#include <initializer_list>
+
+#include "gtest/gtest.h"
+
+namespace sim::outages_test {
+namespace {
+
+using namespace std::chrono_literals;
+using core::Duration;
+using core::TrueTime;
+
+constexpr std::uint32_t kMember = 0, kCaller = 1, kOther = 2;
+
+class OutagesOfCallers : public testing::Test {
+ protected:
+  OutagesOfCallers() { outages.FaultBegan(TrueTime{}); }
+  void Ask(std::initializer_list<Duration> times, std::uint32_t caller = kCaller) {
+    for (const Duration time : times) outages.Asked(caller, TrueTime{time});
+  }
+  void Serve(Duration asked, Duration served, std::uint32_t caller = kCaller) {
+    Ask({asked}, caller);
+    outages.Served(caller, TrueTime{served});
+  }
+  [[nodiscard]] ServiceReport At(Duration now) const {
+    ServiceReport report;
+    outages.Measure(TrueTime{now}, report);
+    return report;
+  }
+
+  Outages outages{{500ms}, 3};
+};
+
+TEST_F(OutagesOfCallers, FailuresInARowLastUntilTheLastAttempt) {
+  Ask({1s, 3s, 5s});
+  Serve(30s, 30s + 10ms);
+  EXPECT_EQ(At(40s).longest, 4s);
+  EXPECT_EQ(At(40s).longest_from, 1s);
+  EXPECT_EQ(At(40s).available_per_billion(), 900'000'000U);
+}
+
+TEST_F(OutagesOfCallers, AnAttemptThatFollowsCloselyExtendsTheOutageToItsAnswer) {
+  Ask({1s, 3s, 5s});
+  Serve(5100ms, 5300ms);
+  EXPECT_EQ(At(40s).unserved, 4300ms);
+}
+
+TEST_F(OutagesOfCallers, TwoFailuresProveNothing) {
+  Ask({1s, 11s});
+  Serve(21s, 21s + 10ms);
+  EXPECT_EQ(At(40s).longest, 0s);
+}
+
+TEST_F(OutagesOfCallers, LossBetweenMembersNeedsMoreFailures) {
+  outages = {{500ms, true}, 3};
+  outages.FaultBegan(TrueTime{});
+  Ask({1s, 2s, 3s, 4s});
+  EXPECT_EQ(At(5s).longest, 0s);
+  Ask({5s});
+  EXPECT_EQ(At(6s).longest, 4s);
+}
+
+TEST_F(OutagesOfCallers, ALateAnswerIsAnOutageUnlessItsPacketWasLost) {
+  Serve(2s, 4s);
+  Serve(5s, 5500ms);
+  Ask({10s});
+  outages.LostPacket(kCaller, kMember, TrueTime{10s});
+  outages.Served(kCaller, TrueTime{20s});
+  EXPECT_EQ(At(40s).unserved, 2s);
+}
+
+TEST_F(OutagesOfCallers, AnAnswerToAnotherCallerEndsIt) {
+  Ask({1s, 2s});
+  Serve(2500ms, 2510ms, kOther);
+  Ask({3s, 4s});
+  EXPECT_EQ(At(40s).longest, 0s);
+}
+
+TEST_F(OutagesOfCallers, TheShareCoversOnlyTheStorm) {
+  Ask({4s});
+  outages.EndStorm(TrueTime{5s});
+  outages.Served(kCaller, TrueTime{50s});
+  EXPECT_EQ(At(60s).unserved, 1s);
+  EXPECT_EQ(At(60s).storm, 5s);
+  EXPECT_EQ(At(60s).longest, 46s);
+}
+
+TEST_F(OutagesOfCallers, ASlowStartIsNoOutageUntilAFaultBegins) {
+  outages = {{500ms}, 3};
+  Serve(0s, 3s);
+  EXPECT_EQ(At(40s).longest, 0s);
+  EXPECT_EQ(At(40s).slow_start, 3s);
+  outages = {{500ms}, 3};
+  Ask({0s});
+  outages.FaultBegan(TrueTime{1s});
+  outages.Served(kCaller, TrueTime{3s});
+  EXPECT_EQ(At(40s).longest, 2s);
+}
+
+TEST_F(OutagesOfCallers, EachRefusedConnectionOfAnExporterIsAnAttempt) {
+  const auto level = [this](Duration now, bool retried) {
+    outages.Learn(kCaller, facts::ExporterLevel{10, true, true, retried}, TrueTime{now});
+  };
+  level(2s, false);
+  level(3s, false);  // a further span, while it backs off
+  level(7s, true);
+  EXPECT_EQ(At(8s).longest, 0s);
+  level(14s, true);
+  EXPECT_EQ(At(30s).longest, 12s);
+}
+
+TEST_F(OutagesOfCallers, OnlyALostPacketExcusesATimeout) {
+  Ask({1s});
+  outages.TimedOut(kCaller);
+  EXPECT_EQ(At(2s).excused_timeouts, 0U);
+  Ask({2s});
+  outages.LostPacket(kMember, kCaller, TrueTime{2010ms});
+  outages.TimedOut(kCaller);
+  EXPECT_EQ(At(3s).excused_timeouts, 1U);
+}
+
+}  // namespace
+}  // namespace sim::outages_test

@@ -1,0 +1,208 @@
+// Many collectors on a bad network give true numbers, and a fault can say what happened in an incident.
+#include <cstdint>
+#include <string>
+
+#include "absl/strings/str_replace.h"
+#include "gmock/gmock.h"
+#include "gtest/gtest.h"
+#include "tests/harness/json.h"
+#include "tests/harness/workspace.h"
+
+namespace bad_network_test {
+namespace {
+
+using harness::NumbersOf;
+using harness::TextsOf;
+using testing::AllOf;
+using testing::ContainsRegex;
+using testing::ElementsAre;
+using testing::Gt;
+using testing::HasSubstr;
+using testing::Lt;
+using testing::Not;
+
+constexpr std::int64_t kSecond = 1'000'000'000;
+
+class BadNetwork : public testing::Test, public harness::Workspace {
+ protected:
+  [[nodiscard]] std::string Said(int code, const std::string& input, const std::string& options = "") const {
+    return Exits(code, "run " + Field(input + ".txtpb") + " " + options);
+  }
+  [[nodiscard]] std::string Json(int code, const std::string& input, const std::string& options = "") const {
+    return Said(code, input, options + " --format json");
+  }
+  [[nodiscard]] std::int64_t Number(const std::string& key, const std::string& input,
+                                    const std::string& options = "") const {
+    return NumbersOf(Json(0, input, options), key).at(0);
+  }
+};
+
+// --- outages ---
+
+TEST_F(BadNetwork, LongTimersHideNoOutageFromAnyCommand) {
+  const std::int64_t available = Number("available_ppm", "long-ticks");
+  EXPECT_THAT(available, AllOf(Gt(580'000), Lt(620'000)));
+  const std::string input = Field("long-ticks.txtpb") + " --seeds 1..1 --format json";
+  for (const std::string& command :
+       {"sweep " + input + " --vary workload.clients=3", "compare " + input + " --protocols zab"})
+    EXPECT_NEAR(NumbersOf(Exits(0, command), "available_ppm").at(0), available, 1) << command;
+  Exits(0, "run " + Field("long-ticks.txtpb") + " --set expect.availability=55%");
+  EXPECT_THAT(Said(1, "long-ticks", "--set expect.availability=65%"), HasSubstr("available for 59."));
+}
+
+TEST_F(BadNetwork, ALongerLimitCuresNoOutage) {
+  for (const std::string limit : {"5", "50"})
+    EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=" + limit),
+                ContainsRegex("outage .* for (2[5-9]|3[0-2])\\."))
+        << limit;
+}
+
+// About 5 % of the requests time out, and 2 % are refused before the first election.
+TEST_F(BadNetwork, LostPacketsAreNoOutage) {
+  for (const std::string load : {"workload { clients: 3 } expect { availability: '96%' }",
+                                 "traces { generated { services: 10 every: '100ms' } }"}) {
+    Write("s.txtpb", "cluster { protocol: 'raft' network { loss: '2%' } } " + load);
+    const std::string json =
+        Exits(0, "compare s.txtpb --protocols raft,multi_paxos,zab,gossip,causal_broadcast --seeds 1..5 --format json");
+    EXPECT_THAT(NumbersOf(json, "longest_outage_ns"), ElementsAre(0, 0, 0, 0, 0)) << load;
+  }
+}
+
+TEST_F(BadNetwork, AClusterThatNoPacketReachesIsNeverAvailable) {
+  EXPECT_THAT(Faultline("run " + Field("leader-link.txtpb") + " --set cluster.clients.loss=100%").out,
+              HasSubstr("available   0.0 %"));
+}
+
+// --- the account of spans ---
+
+TEST_F(BadNetwork, ASpanThatArrivesIsNotLostWhateverItsSenderBelieves) {
+  for (const std::string direction : {"out", "in"}) {
+    const std::string json = Json(0, "late-answers", "--set 'faults[0].params.direction=" + direction + "'");
+    EXPECT_THAT(NumbersOf(json, "gave_up"), ElementsAre(Gt(0))) << direction;
+    EXPECT_THAT(json, HasSubstr(R"("lost":[],"acknowledged_lost":"0")")) << direction;
+  }
+  EXPECT_THAT(Said(1, "late-answers", "--set 'faults[0].params.direction=in' --set 'faults[0].params.by=1h'"),
+              AllOf(HasSubstr("the scenario allows no loss"), HasSubstr("lost at application: gave_up")));
+}
+
+TEST_F(BadNetwork, ACampaignSaysFirstThatNoAcknowledgedSpanWasLost) {
+  EXPECT_THAT(Exits(0, "fuzz " + Field("first.txtpb") + " --explore --runs 20"),
+              AllOf(HasSubstr("0 inconclusive  no acknowledged span lost, "), HasSubstr(" lost at application: ")));
+}
+
+TEST_F(BadNetwork, SpansThatTheClusterLosesHaveTheirPlace) {
+  EXPECT_THAT(Said(1, "many-collectors", "--set cluster.nodes=5"), HasSubstr("at least 1 acknowledged span"));
+  const std::string json = Json(1, "many-collectors", "--set cluster.nodes=5 --keep-going");
+  EXPECT_THAT(json, HasSubstr(R"("at":"cluster","reason":"disk_lost")"));
+  EXPECT_THAT(NumbersOf(json, "acknowledged_lost"), ElementsAre(Gt(100)));
+}
+
+TEST_F(BadNetwork, DuplicatesAreCountedAndCanBeLimited) {
+  EXPECT_EQ(Number("extra_copies", "slow-backend"), 4'744 - 3'021);
+  EXPECT_THAT(Said(1, "slow-backend", "--set expect.max_duplicated=1%"), HasSubstr("VIOLATED  duplicate-spans"));
+  EXPECT_THAT(Said(0, "slow-backend", "--set expect.max_duplicated=0% --set faults="),
+              ContainsRegex("duplicate-spans +holds"));
+}
+
+TEST_F(BadNetwork, AScenarioCanRequireWholeTraces) {
+  const std::string limit = "--set expect.max_partial_traces=0% ";
+  EXPECT_THAT(Said(0, "one-percent", limit), ContainsRegex("partial-traces +holds"));
+  EXPECT_THAT(Said(1, "one-percent", limit + "--set traces.transport=messages"), HasSubstr("VIOLATED  partial-traces"));
+}
+
+TEST_F(BadNetwork, ABackendThatGetsNothingMeetsNeitherLimit) {
+  const std::string said =
+      Faultline("run " + Field("slow-backend.txtpb") +
+                " --set cluster.exports.loss=100% --set expect.max_duplicated=0% --set expect.max_partial_traces=0%")
+          .out;
+  EXPECT_THAT(said,
+              AllOf(ContainsRegex("duplicate-spans +inconclusive"), ContainsRegex("partial-traces +inconclusive")));
+}
+
+// --- TCP ---
+
+TEST_F(BadNetwork, AnSdkLosesNoSpanToALostPacket) {
+  EXPECT_EQ(NumbersOf(Json(0, "one-percent"), "incomplete_traces").at(0), 0);
+  EXPECT_GT(Number("incomplete_traces", "one-percent", "--set traces.transport=messages"), 0);
+}
+
+TEST_F(BadNetwork, TcpChangesNoRunThatLosesNoPacket) {
+  EXPECT_EQ(TextsOf(Json(0, "slow-backend"), "digest"),
+            TextsOf(Json(0, "slow-backend", "--set traces.transport=messages"), "digest"));
+}
+
+TEST_F(BadNetwork, ASeedFileKeepsItsTransport) {
+  for (const std::string transport : {"", "messages"}) {
+    Exits(0, "run " + Field("one-percent.txtpb") + " --save s.seed --set traces.transport=" + transport);
+    // Without the field, the file is as release 0.3.0 wrote it.
+    Write("s.seed", absl::StrReplaceAll(Read("s.seed"), {{"transport: \"messages\"", ""}}));
+    EXPECT_THAT(Exits(0, "replay s.seed"), HasSubstr("REPRODUCED")) << transport;
+  }
+}
+
+// --- faults ---
+
+TEST_F(BadNetwork, AFaultCutsTheLinkToTheLeaderUnderEverySeed) {
+  for (const std::string role : {"leader", "current_leader", "follower"}) {
+    const std::string with = " --set 'faults[0].params.with=" + role +
+                             "' --set 'faults[0].targets=" + (role == "follower" ? "leader'" : "follower'");
+    for (int seed = 1; seed <= 5; ++seed)
+      EXPECT_GT(Number("cut", "leader-link", "--save s.seed --seed " + std::to_string(seed) + with), 0) << role;
+    Exits(0, "replay s.seed");
+  }
+}
+
+TEST_F(BadNetwork, AClockStepsInTheChosenDirection) {
+  for (const std::string seed : {"1", "2", "3", "4"}) {
+    EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=+1h' --seed " + seed), HasSubstr("1 forward"));
+    EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=-1h' --seed " + seed), HasSubstr("1 back"));
+  }
+  EXPECT_THAT(Said(3, "clock-ahead", "--set 'faults[0].params.by=-1h..1h'"), HasSubstr("only a single length"));
+}
+
+TEST_F(BadNetwork, AFaultAimsAtAServiceByItsName) {
+  EXPECT_THAT(Said(0, "one-service", "--verbose --save s.seed"), HasSubstr("0s..30s service-1 by=20s"));
+  Exits(0, "replay s.seed");
+  Exits(0, "fuzz " + Field("one-service.txtpb") + " --explore --runs 20");
+  EXPECT_THAT(Said(3, "one-service", "--set 'faults[0].targets=service-3'"),
+              HasSubstr("want one of service-0, service-1, service-2"));
+  EXPECT_THAT(
+      Said(0, "one-service", "--verbose --set traces.source=sdk-shop-json --set 'faults[0].targets=service:checkout'"),
+      HasSubstr(" checkout by=20s"));
+}
+
+TEST_F(BadNetwork, ALostDiskIsExcusedForTheTrueReason) {
+  EXPECT_THAT(Said(2, "empty-disk"), HasSubstr("did nothing"));
+  EXPECT_THAT(Faultline("run " + Field("empty-disk.txtpb") + " --set cluster.disk.budget=unrestricted").out,
+              AllOf(HasSubstr("5 of 5 disks must be intact"), Not(HasSubstr("no majority"))));
+}
+
+// --- large clusters ---
+
+TEST_F(BadNetwork, AStoryOfManyNodesKeepsItsVerbs) {
+  EXPECT_THAT(Said(1, "many-collectors", "--save s.seed"),
+              AllOf(HasSubstr("all 100 nodes crash"), HasSubstr("all 100 nodes lose"),
+                    HasSubstr("all 100 nodes restart"), ContainsRegex("partition [0-9]+ of 100 nodes")));
+  EXPECT_THAT(Exits(0, "explain s.seed"), AllOf(HasSubstr("all 100 nodes crash"), HasSubstr("--odds 100 counts them")));
+  Exits(0, "view s.seed --as svg -o s.svg");
+  EXPECT_THAT(Read("s.svg"), HasSubstr("all 100 nodes crash"));
+}
+
+TEST_F(BadNetwork, AnElectionAmongAThousandServersOverflowsNoBound) {
+  const std::string said = Said(2, "thousand-collectors", "--set run.max_events=500000");
+  EXPECT_THAT(said, AllOf(HasSubstr("budget of 500000 events"), Not(HasSubstr("VIOLATED"))));
+}
+
+// --- clocks of hosts ---
+
+TEST_F(BadNetwork, TracesFindsTheHostWithAWrongClock) {
+  const std::string json = Exits(0, "traces " + Field("four-hosts.jsonl") + " --format json");
+  EXPECT_THAT(TextsOf(json, "host"), ElementsAre("stock-3"));
+  const auto is_about = [](std::int64_t offset) {
+    return AllOf(Gt(offset - kSecond / 100), Lt(offset + kSecond / 100));
+  };
+  EXPECT_THAT(NumbersOf(json, "offset_ns"), ElementsAre(is_about(0), is_about(0), is_about(-2 * kSecond)));
+}
+
+}  // namespace
+}  // namespace bad_network_test
