@@ -185,7 +185,7 @@ TEST_F(BadNetwork, AStoryOfManyNodesKeepsItsVerbs) {
                     HasSubstr("all 100 nodes restart"), ContainsRegex("partition [0-9]+ of 100 nodes")));
   EXPECT_THAT(Exits(0, "explain s.seed"), AllOf(HasSubstr("all 100 nodes crash"), HasSubstr("--odds 100 counts them")));
   Exits(0, "view s.seed --as svg -o s.svg");
-  EXPECT_THAT(Read("s.svg"), HasSubstr("all 100 nodes crash"));
+  EXPECT_THAT(Read("s.svg"), AllOf(HasSubstr("all 100 nodes crash"), ContainsRegex(">9[0-9] others<")));
 }
 
 TEST_F(BadNetwork, AnElectionAmongAThousandServersOverflowsNoBound) {

@@ -3,7 +3,9 @@
 // All text is monospaced, so the layout needs no font metrics. The colours are those of the page. They are
 // written out, because librsvg and other converters lack CSS variables.
 #include <algorithm>
+#include <cstdint>
 #include <map>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -51,7 +53,10 @@ class StoryDrawing {
     for (const Line* line : lines_) {
       letters =
           std::clamp(static_cast<int>(WithShortPath(story_.Caption(*line), line->file).size()), letters, kLetters);
-      for (const story::Lane lane : line->lanes) x_[lane] = 0;
+      for (const story::Lane lane : line->lanes) {
+        if (line->lanes.size() <= story::kMostNamed) x_[lane] = 0;
+        others_.insert(lane);
+      }
       if (line->peer) x_[*line->peer] = 0;
       if (line->proves && line->kind != Kind::kRequest) last_result_ = line;
     }
@@ -60,6 +65,8 @@ class StoryDrawing {
         if (core::Number(node) < story_.nodes) x_[core::Number(node)] = 0;
       }
     }
+    std::erase_if(others_, [this](story::Lane lane) { return x_.contains(lane); });
+    if (!others_.empty()) x_[kOthers] = 0;
     const int gap = x_.size() <= 3 ? 64 : x_.size() <= 12 ? 40 : 22;
     for (const auto& [lane, unused] : x_) longest_name_ = std::max(longest_name_, WidthOf(LaneName(lane)));
     slants_ = longest_name_ > gap - 4;
@@ -94,13 +101,15 @@ class StoryDrawing {
   static constexpr int kMargin = 20, kFirstLane = 112, kRow = 26, kWrappedRow = 17, kLetter = 8;  // pixels
   static constexpr int kFewestLetters = 60, kLetters = 76;                                        // of a row
 
+  static constexpr story::Lane kOthers = UINT32_MAX;  // the one lane of `others_`
+
   // Clients, then applications and tiers in the order of a span's way, then the cluster.
   [[nodiscard]] std::vector<story::Lane> LanesInOrder() const {
     std::vector<story::Lane> lanes;
     const auto add = [&](story::Lane lane) {
-      if (std::ranges::count(lanes, lane) == 0) lanes.push_back(lane);
+      if (x_.contains(lane) && std::ranges::count(lanes, lane) == 0) lanes.push_back(lane);
     };
-    for (auto lane = x_.lower_bound(story_.nodes); lane != x_.end(); ++lane) add(lane->first);
+    for (auto lane = x_.lower_bound(story_.nodes); lane != x_.lower_bound(kOthers); ++lane) add(lane->first);
     for (const Line* line : lines_) {
       const story::Lane lane = line->lanes.empty() ? story_.nodes : line->lanes.front();
       const bool has_name = lane < story_.names.size() && !story_.names[lane].empty();
@@ -132,6 +141,7 @@ class StoryDrawing {
   // The end of a name tells the nodes of a tier apart.
   [[nodiscard]] std::string LaneName(story::Lane lane) const {
     constexpr std::size_t kLongest = 20, kEnd = 3;
+    if (lane == kOthers) return Count(others_.size(), "other");
     std::string name = story_.NameOf(lane);
     if (name.size() <= kLongest) return name;
     return Fitted(name, kLongest - kEnd - 1) + "…" + name.substr(Fitted(name, name.size() - kEnd).size());
@@ -149,7 +159,11 @@ class StoryDrawing {
       absl::SubstituteAndAppend(&behind_, R"(<rect class="band" x="1" y="$0" width="$1" height="$2"/>)", y - kRow / 2,
                                 width_ - 2, y_ - y);
     }
-    for (const story::Lane lane : line.lanes) DrawMark(line, x_[lane], y, look);
+    std::set<int> places;
+    for (const story::Lane lane : line.lanes) {
+      const int x = x_[others_.contains(lane) ? kOthers : lane];
+      if (places.insert(x).second) DrawMark(line, x, y, look);
+    }
   }
 
   [[nodiscard]] std::string LookOf(const Line& line) const {
@@ -254,6 +268,7 @@ class StoryDrawing {
   std::vector<const Line*> lines_;
   const Line* last_result_ = nullptr;  // of the proof
   std::map<story::Lane, int> x_;
+  std::set<story::Lane> others_;     // that occur only in groups, such as "all 100 nodes"
   std::map<const Line*, int> y_of_;  // in the story's order
   int text_x_ = 0, width_ = 0, y_ = kMargin + 10;
   int longest_name_ = 0;  // of the lanes
