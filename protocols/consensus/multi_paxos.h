@@ -421,6 +421,7 @@ struct NodeOf {
 
   void On(NodeId from, const InstallSnapshot& m, Env& env) {
     if (m.chunk.index <= replica.applied) return;  // stale: we have everything in the snapshot
+    if (IsStuckInTransferOf(m.chunk.index, env)) AskWhatWasChosen(from, env);
     const core::Epoch sender{core::Number(from)};
     // All nodes' snapshots at one slot are equal. So any sender may continue a transfer, and none restarts it.
     if (arriving && m.chunk.index == arriving->snapshot.index) {
@@ -798,6 +799,13 @@ struct NodeOf {
       return StepDown(env);
     }
     BeginRound(env);
+  }
+
+  // A follower repeats a lost request for a chunk at its leader's next heartbeat. A leader gets no heartbeats. But each
+  // of its Accepts for a chosen slot brings the snapshot's first chunk, which reminds it.
+  bool IsStuckInTransferOf(Index snapshot_index, const Env& env) const {
+    return std::holds_alternative<Leader>(role) && arriving && arriving->snapshot.index == snapshot_index &&
+           env.now() - last_chunk >= env.config().election_timeout.min;
   }
 
   // A promise that arrives after our election may report chosen slots that we lack, and we propose nothing until we
