@@ -152,6 +152,10 @@ TEST_F(BadNetwork, AFaultCutsTheLinkToTheLeaderUnderEverySeed) {
   }
 }
 
+TEST_F(BadNetwork, AnUnknownStateIsNoOtherEndOfALink) {
+  EXPECT_THAT(Said(3, "leader-link", "--set 'faults[0].params.with=state:nope'"), HasSubstr("faults[0].params.with"));
+}
+
 TEST_F(BadNetwork, AClockStepsInTheChosenDirection) {
   for (const std::string seed : {"1", "2", "3", "4"}) {
     EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=+1h' --seed " + seed), HasSubstr("1 forward"));

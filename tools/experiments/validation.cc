@@ -116,15 +116,20 @@ void CheckMessages(NameCheck& check, const std::string& list, const Faults& faul
 template <class Faults>
 void CheckStates(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
   for (std::size_t i = 0; i < faults.size(); ++i) {
-    for (std::size_t place = 0; place < faults[i].targets.size(); ++place) {
-      const std::optional<std::string> state = sim::StateOfTarget(faults[i].targets[place]);
-      if (!state) continue;
-      const std::string path = absl::StrCat(list, "[", i, "].targets[", place, "]");
+    const auto check_target = [&](const std::string& field, const std::string& target) {
+      const std::optional<std::string> state = sim::StateOfTarget(target);
+      if (!state) return;
+      const std::string path = absl::StrCat(list, "[", i, "].", field);
       if (known.states.empty()) {
         check.Add(path, absl::NotFoundError("these nodes declare no kStateNames; see `faultline list targets`"));
       } else {
         check.Check(path, "state", *state, known.states);
       }
+    };
+    for (std::size_t place = 0; place < faults[i].targets.size(); ++place)
+      check_target(absl::StrCat("targets[", place, "]"), faults[i].targets[place]);
+    for (const auto& [key, value] : faults[i].params) {
+      if (key == sim::kWithParameter.name) check_target("params." + key, value);
     }
   }
 }
