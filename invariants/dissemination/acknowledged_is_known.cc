@@ -15,10 +15,15 @@ namespace {
 
 struct AcknowledgedIsKnown {
   static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
-  using OptionalFacts = std::variant<facts::RecoveryBegan, facts::RecoveryEnded>;
+  using OptionalFacts = std::variant<facts::RecoveryBegan, facts::RecoveryEnded, facts::DiskReplaced>;
   ByNode<NameSet> known;
   ByNode<NameSet> before_restart;
+  ByNode<NameSet> on_old_disks;  // a lost disk is one of the W - 1 failures, also if the writer has yet to answer
 
+  Ruling On(core::NodeId node, const facts::DiskReplaced& /*f*/) {
+    on_old_disks[node].Join(known[node]);
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::RecoveryBegan&) {
     before_restart[node] = known[node];
     return Ruling::Noted();
@@ -46,6 +51,9 @@ struct AcknowledgedIsKnown {
     }
     std::uint32_t holders = 0;
     for (const NameSet& names : known.values) holders += names.Contains(f.name);
+    for (std::uint32_t other = 0; other < on_old_disks.values.size(); ++other) {
+      if (on_old_disks.values[other].Contains(f.name) && !known[core::NodeId{other}].Contains(f.name)) ++holders;
+    }
     if (holders >= f.holders) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " acknowledges " + Name(f.name) + " as durable on " +
                           std::to_string(f.holders) + " disks, but it is on " + std::to_string(holders));

@@ -2,6 +2,8 @@
 // Each writer's updates are executed in order, exactly once.
 //
 // The causal order comes from the deliveries that the writer announced, not from the protocol's own clocks.
+#include <variant>
+
 #include "invariants/by_node.h"
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
@@ -12,10 +14,15 @@ namespace {
 
 struct CausalDelivery {
   static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
+  using OptionalFacts = std::variant<facts::DiskReplaced>;
   using Counts = core::Map<core::NodeId, std::uint64_t>;  // the number of updates from each writer
   ByNode<Counts> executed;
   core::Map<facts::UpdateName, Counts> causes;
 
+  Ruling On(core::NodeId node, const facts::DiskReplaced& /*f*/) {
+    executed[node] = {};
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::DeliveryRecovered& f) {
     executed[node][f.of] = f.number;
     return Ruling::Noted();

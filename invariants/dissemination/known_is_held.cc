@@ -51,7 +51,7 @@ struct KnownIsHeld {
  private:
   // An update that reached the disk just before a power loss is first announced when its writer restarts.
   Issued* Find(core::NodeId node, const facts::UpdateName& name) {
-    if (name.node == node) return &issued[name];
+    if (core::NodeOfWriter(name.node) == node) return &issued[name];
     const auto at = issued.find(name);
     return at == issued.end() ? nullptr : &at->second;
   }

@@ -1,5 +1,7 @@
 // No resurrection: a node replaces its value for a subject only with a later update, even across restarts. An
-// overwritten value never returns.
+// overwritten value never returns, unless the node has lost its disk.
+#include <variant>
+
 #include "invariants/by_node.h"
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
@@ -10,8 +12,13 @@ namespace {
 
 struct NoResurrection {
   static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
+  using OptionalFacts = std::variant<facts::DiskReplaced>;
   ByNode<core::FingerprintMap<UpdatePlace>> standing;  // by subject
 
+  Ruling On(core::NodeId node, const facts::DiskReplaced& /*f*/) {
+    standing[node] = {};
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::UpdateStands& f) {
     const UpdatePlace place = PlaceOf(f);
     UpdatePlace& before = *standing[node].TryEmplace(f.subject, place).first;

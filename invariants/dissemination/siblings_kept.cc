@@ -10,6 +10,7 @@
 // only after all nodes know it.
 #include <algorithm>
 #include <optional>
+#include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/dissemination/updates.h"
@@ -22,6 +23,8 @@ namespace {
 using Names = core::Set<facts::UpdateName>;
 
 struct SiblingsKept {
+  using OptionalFacts = std::variant<facts::DiskReplaced>;
+
   struct Issued {
     std::optional<core::Fingerprint> subject;  // empty until some node announces it
     NameSet past;                              // includes the pasts of the updates that it replaced
@@ -44,7 +47,12 @@ struct SiblingsKept {
   core::Map<facts::UpdateName, Issued> issued;
   NameSet said;  // every update that any node has announced
   ByNode<State> nodes;
+  ByNode<NameSet> on_old_disks;  // the peers cannot know that these are gone
 
+  Ruling On(core::NodeId node, const facts::DiskReplaced& /*f*/) {
+    on_old_disks[node].Join(nodes[node].known);
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::UpdatesRecovered&) {
     nodes[node] = {true, {}, {}, {}};
     return Ruling::Noted();
@@ -91,7 +99,7 @@ struct SiblingsKept {
       return Ruling::Noted();  // checked once the node knows the update that replaces it
     }
     for (std::uint32_t other = 0; other < nodes.values.size(); ++other) {
-      if (nodes.values[other].known.Contains(f.name)) continue;
+      if (nodes.values[other].known.Contains(f.name) || on_old_disks[core::NodeId{other}].Contains(f.name)) continue;
       return Ruling::Broken(core::Text(node) + " forgets the removal " + Name(f.name) + ", which " +
                             core::Text(core::NodeId{other}) + " does not know");
     }
@@ -116,7 +124,7 @@ struct SiblingsKept {
   Issued* Find(core::NodeId node, const facts::UpdateName& name) {
     const auto at = issued.find(name);
     if (at != issued.end()) return &at->second;
-    if (name.node != node) return nullptr;
+    if (core::NodeOfWriter(name.node) != node) return nullptr;
     said.Add(name);
     return &issued.try_emplace(name, Issued{{}, {}, said, false}).first->second;
   }

@@ -12,7 +12,7 @@ struct UpdateNamedOnce {
   NameSet given;
 
   Ruling On(core::NodeId node, const facts::UpdateIssued& f) {
-    if (f.name.node != node)
+    if (core::NodeOfWriter(f.name.node) != node)
       return Ruling::Broken(core::Text(node) + " issues an update named " + Name(f.name) +
                             ", a name that belongs to another node");
     if (given.Add(f.name)) return Ruling::Fine();

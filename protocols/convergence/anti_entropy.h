@@ -14,6 +14,7 @@
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/repair_budget.h"
 #include "protocols/convergence/replica.h"
+#include "protocols/convergence/state_transfer.h"
 #include "protocols/core/types.h"
 #include "protocols/machines/machine.h"
 
@@ -101,6 +102,7 @@ struct AntiEntropy {
   std::uint32_t records{};  // since the last checkpoint
   std::uint64_t ticks{};    // while our context was large: the clock of the budgets
   core::Map<core::NodeId, PeerBudgets> budgets{};
+  TransferBackoff transfers{};
 
   const CausalContext& context() const { return replica.store().context; }
 
@@ -129,7 +131,10 @@ struct AntiEntropy {
   }
 
   // Call it in each period of the node's timer that has no Tell.
-  void Tick() { ticks += IsLarge(context()) ? 1 : 0; }
+  void Tick() {
+    ticks += IsLarge(context()) ? 1 : 0;
+    transfers.OnTimer();
+  }
   // Starts an exchange with the next peer. If the context is large, digests are compared first.
   template <class Env>
   void Tell(Env& env) {
@@ -137,7 +142,10 @@ struct AntiEntropy {
     Tick();
     const core::NodeId next = turn.Next(env);
     if (context().all.counts.size() + context().exceptions.size() > env.config().digest_above) {
-      env.Send(next, Probe{{DigestOf(context(), Range::Of(env.config().nodes))}});
+      Probe probe;
+      ForEachRoot(context(), env.config().nodes,
+                  [&](const Range& root) { probe.digests.push_back(DigestOf(context(), root)); });
+      env.Send(next, std::move(probe));
     } else {
       TellAll(next, env);
     }
@@ -160,9 +168,10 @@ struct AntiEntropy {
   }
   template <class Env>
   void On(core::NodeId from, const Syn& m, Env& env) {
+    if (IsMarked(m.known.told.all)) return SendStore(from, env);
     const std::optional<CausalContext> theirs = m.known.CompletedBy(context());
     if (!theirs) return TellAll(from, env);  // one of the contexts has changed since the probe
-    replica.Hear(from, *theirs, env);
+    Hear(from, *theirs, env);
     // Equal contexts end the exchange.
     if (context() == *theirs) return;
     Repair<Ack<M>>(from, *theirs, m.known.ranges, env);
@@ -172,12 +181,13 @@ struct AntiEntropy {
     const std::optional<CausalContext> theirs = m.known.CompletedBy(context());
     Take(from, m.updates, m.all ? theirs : std::nullopt, env);
     if (!theirs) return;
-    replica.Hear(from, *theirs, env);
+    Hear(from, *theirs, env);
     if (theirs->Covers(context())) return;
     Repair<Ack2<M>>(from, *theirs, m.known.ranges, env);
   }
   template <class Env>
   void On(core::NodeId from, const Ack2<M>& m, Env& env) {
+    if (IsMarked(m.known.told.all)) return TakeStore(m, env);
     Take(from, m.updates, m.all ? m.known.CompletedBy(context()) : std::nullopt, env);
   }
 
@@ -189,9 +199,42 @@ struct AntiEntropy {
   template <class Env>
   void KnowTheSame(core::NodeId with, const Probe& m, Env& env) {
     if constexpr (KeepsSiblings<M>) {
-      const bool all = m.digests.size() == 1 && m.digests.front().range == Range::Of(env.config().nodes);
+      bool all = true;
+      ForEachRoot(context(), env.config().nodes,
+                  [&](const Range& root) { all &= std::ranges::count(m.digests, root, &RangeDigest::range) > 0; });
       if (all) replica.Hear(with, context(), env);
     }
+  }
+
+  // A peer's budget remembers the progress of our old disk, and gives little until we have passed it.
+  template <class Env>
+  void Hear(core::NodeId from, const CausalContext& theirs, Env& env) {
+    replica.Hear(from, theirs, env);
+    if (replica.new_disks == 0) return;
+    std::uint64_t behind = 0;
+    for (const auto& [writer, updates] : theirs.all.counts)
+      behind += updates - std::min(updates, context().all[writer]);
+    if (behind > RepairBudget::kBurst / 2) AskForStore(from, env);
+  }
+  template <class Env>
+  void AskForStore(core::NodeId whom, Env& env) {
+    if (transfers.MayAsk()) env.Send(whom, Syn{PartialContext::Of({Marked(), {}}, {})});
+  }
+  template <class Env>
+  void SendStore(core::NodeId to, Env& env) {
+    Ack2<M> whole{{}, true, PartialContext::Of({Marked(context().all), context().exceptions}, {})};
+    for (const auto& [dot, update] : replica.store().standing) whole.updates.push_back(update);
+    env.Send(to, std::move(whole));
+  }
+  template <class Env>
+  void TakeStore(const Ack2<M>& whole, Env& env) {
+    transfers.Answered();
+    Store<M> theirs;
+    for (const Update<M>& update : whole.updates) theirs.Take(update);
+    theirs.TakeContext({Unmarked(whole.known.told.all), whole.known.told.exceptions});
+    if (replica.store().Covers(theirs)) return;
+    WriteCheckpoint(Checkpoint<M>{replica.JoinedWith(theirs)}, env);
+    replica.Recover(env);
   }
 
   template <class Env>
@@ -238,7 +281,10 @@ struct AntiEntropy {
     ++records;
     // The journal grows with every update, while a checkpoint holds only the live ones.
     if (records < std::max<std::uint64_t>(env.config().checkpoint_every, replica.store().standing.size())) return;
-    Checkpoint<M> checkpoint{replica.WithoutOldRemovals(env)};
+    WriteCheckpoint(Checkpoint<M>{replica.WithoutOldRemovals(env)}, env);
+  }
+  template <class Env>
+  void WriteCheckpoint(Checkpoint<M> checkpoint, Env& env) {
     Replay(checkpoint);
     env.Write(std::move(checkpoint));
     records = 0;
@@ -253,6 +299,8 @@ struct AntiEntropy {
     if (IsLarge(context()) && ends_answer && std::ranges::any_of(updates, is_new)) ++budgets[from].repairs;
     for (const Update<M>& update : updates) Learn(from, update, env);
     if (!known || context().Covers(*known)) return;
+    // A late answer leaves out what our old disk had. Any answer may leave out a tombstone that it had confirmed.
+    if (replica.new_disks > 0) return AskForStore(from, env);
     known->ForEachBeyond(context(), [&](const Dot& dot) { Replica<M>::AnnounceKnown(dot, env); });
     Persist(Known{*known}, env);
   }

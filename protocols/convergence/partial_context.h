@@ -48,6 +48,19 @@ struct Range {
   }
 };
 
+// Calls `f(range)` for the ranges that cover the context: the nodes, and then their writers on each later disk that
+// occurs. One range for all would make every descent ten levels deep.
+template <class F>
+void ForEachRoot(const CausalContext& context, std::uint32_t nodes, F&& f) {
+  std::uint32_t new_disks = 0;
+  if (!context.all.empty()) new_disks = core::NewDisksOf(context.all.counts.back().process);
+  if (!context.exceptions.empty()) new_disks = std::max(new_disks, core::NewDisksOf(context.exceptions.back().node));
+  const std::uint32_t level = Range::Of(nodes).level;
+  for (std::uint32_t disk = 0; disk <= new_disks; ++disk) {
+    f(Range{level, core::Number(core::WriterOf({}, disk)) >> 2 * level});
+  }
+}
+
 struct RangeDigest {
   Range range;
   core::Fingerprint digest;

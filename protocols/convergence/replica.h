@@ -22,6 +22,7 @@
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/store.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/order.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
@@ -150,14 +151,24 @@ struct Replica {
   clocks::HybridClock clock;
   core::List<Waiting<M>> waiting;
   core::List<StandingRemoval> removals;  // the live tombstones seen since this node started
+  std::uint32_t new_disks{};             // how often this node has returned with an empty disk
 
   const Store<M>& store() const { return durable.store; }
+  // The name in this node's dots and timestamps.
+  template <class Env>
+  NodeId Writer(const Env& env) const {
+    return core::WriterOf(env.self(), new_disks);
+  }
+  void OnReplaced(const core::Replacement& replacement) {
+    new_disks = static_cast<std::uint32_t>(replacement.fence.value);
+  }
 
   // Announces the recovered state from scratch. Live updates come first, so that the facts describe a valid store at
   // every moment.
   template <class Env>
   void Recover(Env& env) {
-    clock.last = durable.last_written;
+    clock.last = std::max(clock.last, durable.last_written);
+    removals.clear();
     env.Announce(facts::UpdatesRecovered{});
     machine.Clear([&env](const auto& fact) { env.Announce(fact); });
     for (const auto& [dot, update] : store().standing) {
@@ -189,7 +200,7 @@ struct Replica {
   // Executes a client's update. The owner makes it durable, and then calls Wait.
   template <class Env>
   Write<M> Execute(RequestId id, const Request& request, Env& env) {
-    const Dot dot{env.self(), store().context.all[env.self()] + 1};
+    const Dot dot{Writer(env), store().context.all[Writer(env)] + 1};
     Update<M> update{dot, TimeFor(request.command, env), request.command};
     if constexpr (KeepsSiblings<M>) update.past = store().SeenOf(M::Subject(request.command));
     env.Announce(facts::UpdateIssued{NameOf(dot), M::Subject(request.command)});
@@ -203,7 +214,7 @@ struct Replica {
   // Applies and announces a new update from another node. The owner then makes it durable.
   template <class Env>
   void Learn(const Update<M>& update, Env& env) {
-    clock.Receive(env.self(), update.time, env.wall(), env.config().max_offset);
+    clock.Receive(Writer(env), update.time, env.wall(), env.config().max_offset);
     if (!store().IsSuperseded(update)) Stand(update, env);
     AnnounceKnown(update.dot, env);
   }
@@ -222,6 +233,13 @@ struct Replica {
       });
     }
     return rest;
+  }
+
+  // The state for a checkpoint after a transfer (state_transfer.h). The owner makes it durable, and then calls Recover.
+  Durable<M> JoinedWith(const Store<M>& theirs) const {
+    Durable<M> joined = durable;
+    joined.store.JoinAndPrune(theirs);
+    return joined;
   }
 
   template <class Env>
@@ -262,9 +280,9 @@ struct Replica {
   // to the wall clock as possible.
   template <class Env>
   HybridTime TimeFor(const typename M::Command& command, Env& env) {
-    HybridTime time = clock.Tick(env.self(), env.wall());
+    HybridTime time = clock.Tick(Writer(env), env.wall());
     store().ForEachAbout(M::Subject(command), [&](const Update<M>& held) {
-      if (!(held.time < time)) time = held.time.Next(env.self());
+      if (!(held.time < time)) time = held.time.Next(Writer(env));
     });
     return time;
   }

@@ -157,6 +157,16 @@ struct Store {
     for (const Update<M>& update : delta.updates) Take(update);
     TakeContext(delta.context);
   }
+  // Like Join, for a replica that may have missed a tombstone which `other` has forgotten. An update that `other` knows
+  // and no longer keeps has been superseded or removed (Almeida et al., §7.3, the join of dot stores).
+  void JoinAndPrune(const Store& other) {
+    core::List<Dot> gone;
+    for (const auto& [dot, update] : standing) {
+      if (other.context.Contains(dot) && other.standing.count(dot) == 0) gone.push_back(dot);
+    }
+    for (const Dot& dot : gone) Forget(dot);
+    Join(other);
+  }
   bool Covers(const Store& other) const { return context.Covers(other.context); }
 };
 

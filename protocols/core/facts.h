@@ -51,7 +51,7 @@ struct Crashed {};
 struct Restarted {};
 // This node's disk lost durable data, and the node will not restart with it.
 struct Halted {};
-// An operator gave this node an empty disk while it had no vote. Its old disk held no entry after `index`.
+// An operator gave this node an empty disk while it had no vote. Its old disk held no log entry after `index`.
 struct DiskReplaced {
   Index index;
 };

@@ -30,6 +30,8 @@ concept TakesOrders = requires(N n, RequestId id, const Order& order, Env<N>& en
 // The operator's instructions for a removed member that returns with an empty disk. Delayed messages and lagging nodes
 // may still take it for the old member. So it must not vote as if it had never stored or promised anything (Chandra,
 // Griesemer & Redstone, "Paxos Made Live", §5.1).
+//
+// A protocol that takes no orders has no epochs and no log. There `fence` counts the node's new disks, from 1.
 struct Replacement {
   Epoch fence;  // above every epoch so far; once the node has entered it, the old member's messages are stale
   Index index;  // a committed entry; the old member stored none after it

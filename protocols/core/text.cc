@@ -30,7 +30,11 @@ void AppendEscaped(std::string& out, std::string_view bytes) {
 }
 void AppendText(std::string& out, NodeId id) {
   out += 'n';
-  AppendNumber(out, Number(id));
+  const bool has_new_disk = NewDisksOf(id) > 0 && NewDisksOf(id) <= kMostNewDisks;
+  AppendNumber(out, Number(has_new_disk ? NodeOfWriter(id) : id));
+  if (!has_new_disk) return;
+  out += '.';
+  AppendNumber(out, NewDisksOf(id) + 1);
 }
 void AppendText(std::string& out, ClientId id) {
   if (id == kOperator) {

@@ -16,6 +16,16 @@ constexpr std::uint32_t Number(ClientId id) { return static_cast<std::uint32_t>(
 // The sender of operator orders (order.h). No client has this number.
 inline constexpr ClientId kOperator{0xffff'ffff};
 
+// A node that has lost its disk no longer knows which numbers it gave to its updates. So it writes under a new name on
+// each new disk. The writer on the second disk of n1 prints as "n1.2".
+inline constexpr std::uint32_t kWritersPerDisk = 1U << 20;
+constexpr NodeId WriterOf(NodeId node, std::uint32_t new_disks) {
+  return NodeId{Number(node) + new_disks * kWritersPerDisk};
+}
+constexpr NodeId NodeOfWriter(NodeId writer) { return NodeId{Number(writer) % kWritersPerDisk}; }
+constexpr std::uint32_t NewDisksOf(NodeId writer) { return Number(writer) / kWritersPerDisk; }
+inline constexpr std::uint32_t kMostNewDisks = 1000;  // for each node
+
 // One request of one client. `sequence` rises by one per request, from 1. The default value means "not requested by a
 // client".
 struct RequestId {

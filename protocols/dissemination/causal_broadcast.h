@@ -24,6 +24,7 @@
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/replica.h"
 #include "protocols/convergence/stability.h"
+#include "protocols/convergence/state_transfer.h"
 #include "protocols/core/env.h"
 #include "protocols/core/needs.h"
 #include "protocols/core/pool.h"
@@ -150,16 +151,15 @@ struct NodeOf {
   convergence::OpenFetches inquiries;
   std::uint32_t records{};  // since the last checkpoint
   convergence::Stability stability{};
+  convergence::TransferBackoff transfers{};
 
   const Replica& replica() const { return local; }
 
   void Start(Env& env) {
-    for (const auto& count : Progress().counts) {
-      env.Announce(facts::DeliveryRecovered{count.process, count.events});
-    }
-    local.Recover(env);
+    Recover(env);
     env.Arm(Timer::kTell, env.config().pause);
   }
+  void OnReplaced(const core::Replacement& replacement) { local.OnReplaced(replacement); }
 
   void Replay(const Written& record) {
     local.durable.Take(record.write);
@@ -204,11 +204,14 @@ struct NodeOf {
     Deliver(env);
     if (pending.count(m.update.dot) > 0) AskForCauses(from, env);
     // The writer may be counting acknowledgements.
-    if (from == m.update.dot.node && convergence::AcksOf(env.config()) > 1) env.Send(from, Delivered{Progress()});
+    if (from == core::NodeOfWriter(m.update.dot.node) && convergence::AcksOf(env.config()) > 1) {
+      env.Send(from, Delivered{Progress()});
+    }
   }
   void On(NodeId from, const Delivered& m, Env& env) {
     inquiries.Answered(from);
     Hear(from, m.delivered, env);
+    AskForStateIfBehind(from, m.delivered, env);
   }
 
   // --- repair of losses ---------------------------------------------------------------------------
@@ -216,12 +219,14 @@ struct NodeOf {
   void On(Timer, Env& env) {
     env.Arm(Timer::kTell, env.config().pause);
     inquiries.OnTimer();
+    transfers.OnTimer();
     DropStable(env);
     if (env.config().nodes > 1) AskFor(turn.Next(env), env);
     for (const auto& client : local.waiting) AskToKeep(client, env);
   }
 
   void On(NodeId from, const Ask& m, Env& env) {
+    if (convergence::IsMarked(m.delivered)) return SendStateIfNeeded(from, convergence::Unmarked(m.delivered), env);
     Hear(from, m.delivered, env);
     core::List<Data> missing =
         convergence::LastWithin(inquiries.budgets[from], from, kept, Progress(), m.delivered, env.config().max_batch,
@@ -231,8 +236,10 @@ struct NodeOf {
   }
 
   void On(NodeId from, const Missing& m, Env& env) {
+    if (convergence::IsMarked(m.delivered)) return TakeState(m, env);
     inquiries.Answered(from);
     TakeAll(from, m.data, env);
+    if (m.data.empty()) AskForStateIfBehind(from, m.delivered, env);
     Hear(from, m.delivered, env);
     core::List<Data> missing =
         convergence::Within(inquiries.budgets[from], from, kept, Progress(), m.delivered, env.config().max_batch);
@@ -253,6 +260,54 @@ struct NodeOf {
   }
 
  private:
+  void Recover(Env& env) {
+    for (const auto& count : Progress().counts) {
+      env.Announce(facts::DeliveryRecovered{count.process, count.events});
+    }
+    local.Recover(env);
+  }
+
+  // A peer that is ahead and sends nothing may have dropped updates that our old disk had confirmed.
+  void AskForStateIfBehind(NodeId whom, const VectorClock& theirs, Env& env) {
+    if (local.new_disks == 0) return;
+    if (Progress().Covers(theirs)) return transfers.Answered();
+    if (transfers.MayAsk()) env.Send(whom, Ask{convergence::Marked(Progress())});
+  }
+  // Sends the live updates, with a mark in place of their causes, and then the kept ones. The receiver must keep those
+  // too, since it may become their last holder.
+  void SendStateIfNeeded(NodeId to, const VectorClock& theirs, Env& env) {
+    const auto lacks_dropped = [&](const auto& count) {
+      const Dot next{count.process, theirs[count.process] + 1};
+      return next.number <= count.events && kept.count(next) == 0;
+    };
+    if (std::ranges::none_of(Progress().counts, lacks_dropped)) return;
+    Missing whole{{}, convergence::Marked(Progress())};
+    for (const auto& [dot, update] : local.store().standing) whole.data.push_back({update, convergence::Marked()});
+    for (const auto& [dot, data] : kept) whole.data.push_back(data);
+    env.Send(to, std::move(whole));
+  }
+  // Both states contain the causes of all their updates, and so does their union.
+  void TakeState(const Missing& whole, Env& env) {
+    transfers.Answered();
+    const VectorClock progress = convergence::Unmarked(whole.delivered);
+    if (Progress().Covers(progress)) return;
+    convergence::Store<Machine> theirs;
+    convergence::DataByDot<Machine> both = kept;
+    for (const Data& data : whole.data) {
+      if (convergence::IsMarked(data.causes)) {
+        theirs.Take(data.update);
+      } else if (!convergence::IsIn(data.update.dot, Progress())) {
+        both.emplace(data.update.dot, data);
+      }
+    }
+    theirs.TakeContext({progress, {}});
+    Persist(Checkpoint{local.JoinedWith(theirs), std::move(both)}, env);
+    records = 0;
+    Recover(env);
+    core::EraseIf(pending, [&](const auto& item) { return convergence::IsIn(item.first, Progress()); });
+    Deliver(env);
+  }
+
   template <class R>
   void Persist(R record, Env& env) {
     Replay(record);
@@ -277,7 +332,7 @@ struct NodeOf {
     if (env.config().ticks == Ticks::kBroadcasts) return causes;
     std::uint64_t deliveries = 0;
     for (const auto& count : causes.counts) deliveries += count.events;
-    causes.Raise(env.self(), deliveries);
+    causes.Raise(local.Writer(env), deliveries);
     return causes;
   }
 

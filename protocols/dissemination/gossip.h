@@ -113,6 +113,8 @@ struct NodeOf {
     anti_entropy.Replay(record);
   }
 
+  void OnReplaced(const core::Replacement& replacement) { anti_entropy.replica.OnReplaced(replacement); }
+
   // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const { return core::FingerprintOf(replica().durable); }
 
@@ -141,7 +143,7 @@ struct NodeOf {
   void On(NodeId from, const Rumour& m, Env& env) {
     if (anti_entropy.Learn(from, m.update, env)) Spread(m.update, env);
     // The writer may be counting acknowledgements.
-    if (from == m.update.dot.node && convergence::AcksOf(env.config()) > 1) {
+    if (from == core::NodeOfWriter(m.update.dot.node) && convergence::AcksOf(env.config()) > 1) {
       env.Send(from, Ack{{}, false, convergence::PartialContext::Of(anti_entropy.context(), {})});
     }
   }

@@ -26,6 +26,7 @@
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/member_facts.h"
+#include "protocols/core/order.h"
 #include "protocols/core/pool.h"
 #include "protocols/dissemination/swim/config.h"
 #include "protocols/dissemination/swim/messages.h"
@@ -77,13 +78,16 @@ struct Node {
   core::Map<NodeId, ProbeId> relayed;  // unanswered PingReqs, by requester
   std::uint32_t health{};              // Lifeguard's local health multiplier minus one; 0 is healthy
   bool leaving{};
+  bool has_new_disk{};
 
   void Replay(const Incarnated& record) { incarnation = record.incarnation; }
+  void OnReplaced(const core::Replacement& /*replacement*/) { has_new_disk = true; }
   // The durable fields, for the check that recovery restores them.
   core::Fingerprint DurableFingerprint() const { return core::FingerprintOf(incarnation); }
 
   // All members start out assuming that all are alive, so a first start sends nothing. A restart always raises the
-  // incarnation, which refutes any claim about the previous one.
+  // incarnation, which refutes any claim about the previous one. A new disk has none, so the node starts over, and a
+  // peer's table tells it which one to pass (see HearOfSelf).
   void Start(Env& env) {
     views.assign(env.config().nodes, View{});
     env.Announce(facts::ViewRecovered{env.config().nodes, env.config().LeastSuspicion()});
@@ -92,7 +96,7 @@ struct Node {
     env.Arm({Alarm::kProbe, {}}, env.config().probe_interval);
     env.Arm({Alarm::kGossip, {}}, env.config().gossip_interval);
     env.Arm({Alarm::kPushPull, {}}, env.config().PushPullInterval());
-    if (again) ExchangeTables(env);
+    if (again || has_new_disk) ExchangeTables(env);
   }
 
   void On(RequestId id, const Request&, Env& env) {

@@ -20,7 +20,7 @@ struct ValueStored {
 
 // --- updates that spread without agreement -----------------------------------
 
-// Identifies an update: the node that issued it, and its number at that node.
+// Identifies an update: the node that issued it (on a new disk: core::WriterOf), and its number at that node.
 struct UpdateName {
   core::NodeId node{};
   std::uint64_t number{};

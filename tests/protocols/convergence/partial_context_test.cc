@@ -99,5 +99,19 @@ TEST(PartialContext, WithoutRangesHoldsTheWholeContext) {
   EXPECT_EQ(PartialContext::Of(context, {}).CompletedBy({}), std::optional(context));
 }
 
+TEST(PartialContext, TheRootsCoverTheWritersOnNewDisks) {
+  const core::NodeId writer = core::WriterOf(core::NodeId{kNodes - 1}, 2);
+  for (const std::uint64_t number : {1U, 5U}) {  // a prefix, and a dot beyond a gap
+    CausalContext context;
+    context.Add({writer, number});
+    int covering = 0;
+    convergence::ForEachRoot(context, kNodes, [&](const Range& root) {
+      EXPECT_EQ(root.level, Range::Of(kNodes).level);
+      covering += root.Contains(writer) ? 1 : 0;
+    });
+    EXPECT_EQ(covering, 1);
+  }
+}
+
 }  // namespace
 }  // namespace partial_context_test

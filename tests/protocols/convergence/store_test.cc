@@ -86,6 +86,25 @@ TEST(Store, JoinAdoptsUpdatesAndAddsNoDot) {
   EXPECT_EQ(core::Text(a.store.context), "CausalContext{[n0:1 n1:1] []}") << "a merge is not an event";
 }
 
+TEST(Store, JoinAndPruneDropsAValueWhoseTombstoneIsForgotten) {
+  Writer peer, returned;
+  returned.store.Take(peer.Put(0, 7, 1));
+  returned.Put(1, 8, 5);
+  peer.store.Forget(peer.Put(0, 7, 2).dot);
+  peer.Put(0, 9, 3);
+  returned.store.JoinAndPrune(peer.store);
+  EXPECT_EQ(returned.ValueOf(7), std::nullopt);
+  EXPECT_EQ(returned.ValueOf(8), 5U);
+  EXPECT_EQ(returned.ValueOf(9), 3U);
+  EXPECT_TRUE(returned.store.Covers(peer.store));
+}
+
+TEST(Store, AWriterOnANewDiskHasItsOwnDots) {
+  const core::NodeId writer = core::WriterOf(core::NodeId{3}, 1);
+  EXPECT_EQ(core::NodeOfWriter(writer), core::NodeId{3});
+  EXPECT_EQ(core::Text(Dot{writer, 7}), "n3.2:7");
+}
+
 TEST(Store, DeltaIncludesAnUpdateMissingBeforeAGap) {
   Writer a;
   const auto first = a.Put(0, 7, 1), second = a.Put(0, 8, 2);
