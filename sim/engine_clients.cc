@@ -33,7 +33,7 @@ void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, 
     callers_.Served(client, physics_.now);
   } else {
     TellAbandoned(id, facts::AbandonReason::kRefused, control);
-    callers_.outages.Failed(ClientEndpoint(client));
+    callers_.outages.Refused(ClientEndpoint(client), physics_.now);
     if (clients_.sticky()) callers_.liveness.StickyClientRefused(physics_.now);
   }
   if (clients_.Answer(client, replica - first_server_, served))
@@ -46,7 +46,7 @@ bool Engine::TimeOut(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   control.Record([&] { return Entry{.kind = Entry::Kind::kTimesOut, .request = {core::ClientId{event.to}, 0}}; });
   TellAbandoned({core::ClientId{event.to}, clients_[event.to].sequence}, facts::AbandonReason::kTimedOut, control);
-  callers_.outages.TimedOut(ClientEndpoint(event.to));
+  callers_.outages.TimedOut(ClientEndpoint(event.to), physics_.now);
   Think(event.to);
   return true;
 }

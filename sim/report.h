@@ -134,7 +134,7 @@ struct ServiceReport {
   core::Duration answer{};             // the longest fault-free round trip between nodes: two packets and two syncs
   core::Duration storm{};              // as far as the run got
   core::Duration threshold{};          // a period up to this long is no outage
-  std::uint64_t excused_timeouts = 0;  // of clients: a packet that a link lost by chance explains them
+  std::uint64_t excused_failures = 0;  // of clients: the cluster was starting, or a link lost a packet by chance
   core::Duration slow_start{};         // the time of the first answer, if callers had to wait for it before any fault
 
   // The share of the storm without an outage, rounded down.

@@ -14,13 +14,14 @@ struct Availability {
 
   static Ruling On(core::NodeId /*nobody*/, const facts::SuccessesCounted& f) {
     constexpr std::uint64_t kBillion = 1'000'000'000;
-    if (f.ended == 0) return Ruling::Undecided("no operation has ended");
+    const bool has_time = f.available_per_billion >= f.required_per_billion;
+    if (f.ended == 0 && has_time) return Ruling::Undecided("no operation has ended");
     if (f.succeeded * kBillion < f.required_per_billion * f.ended) {
       return Ruling::Broken(
           core::Texts(f.ended - f.succeeded, " of ", f.ended,
                       " operations failed or timed out, which is more than expect.availability allows"));
     }
-    if (f.available_per_billion >= f.required_per_billion) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
+    if (has_time) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
     constexpr std::uint32_t kPerMille = 1'000'000;
     return Ruling::Broken("the cluster was available for " +
                           core::FormatPartsPerBillion(f.available_per_billion / kPerMille * kPerMille) +

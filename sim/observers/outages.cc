@@ -12,7 +12,8 @@ OutageRule OutageRule::Of(const Plan& plan) {
   constexpr int kRoundTrips = 4;  // to a member, to its leader, to a quorum, and one to spare
   const core::Duration to_caller = (plan.workload.clients > 0 ? plan.client : plan.exporter).latency.Longest();
   const core::Duration request = kRoundTrips * AnswerOf(plan).longest + 2 * to_caller;
-  return {plan.normal_gap.value_or(std::max(kLeastThreshold, request)), IsLossy(plan.peer) && !plan.programs};
+  return {plan.normal_gap.value_or(std::max(kLeastThreshold, request)), IsLossy(plan.peer) && !plan.programs,
+          plan.patience};
 }
 
 void Outages::Asked(std::uint32_t caller, core::TrueTime now) {
@@ -21,8 +22,13 @@ void Outages::Asked(std::uint32_t caller, core::TrueTime now) {
   callers_[caller].is_open = true;
 }
 
-void Outages::TimedOut(std::uint32_t caller) {
-  if (!IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed)) ++excused_;
+void Outages::Refused(std::uint32_t caller, core::TrueTime now) {
+  if (IsStarting(now)) ++excused_;
+  Failed(caller);
+}
+
+void Outages::TimedOut(std::uint32_t caller, core::TrueTime now) {
+  if (IsStarting(now) || !IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed)) ++excused_;
   Failed(caller);
 }
 
@@ -84,7 +90,7 @@ void Outages::Measure(core::TrueTime now, ServiceReport& report) const {
   report.longest_from = ended.longest_from_;
   report.slow_start = slow_start_;
   report.threshold = rule_.threshold;
-  report.excused_timeouts = excused_;
+  report.excused_failures = excused_;
 }
 
 }  // namespace sim

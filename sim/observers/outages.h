@@ -25,10 +25,11 @@
 
 namespace sim {
 
-// It depends on the scenario's links and disks, and on no timer of the protocol.
+// What an outage is depends on the scenario's links and disks, and on no timer of the protocol.
 struct OutageRule {
   core::Duration threshold{};  // a period up to this long is no outage
   bool loses_inside = false;   // links between members lose packets, so a member may lose a request that it passes on
+  core::Duration start{};      // the protocol may need this long before its first answer; no outage depends on it
 
   static OutageRule Of(const Plan& plan);
 };
@@ -68,7 +69,9 @@ class Outages {
     if (core::Rarely(!started_at_)) started_at_ = now;
     callers_[caller] = {};
   }
-  void TimedOut(std::uint32_t caller);
+  // A client's attempt ends without service.
+  void Refused(std::uint32_t caller, core::TrueTime now);
+  void TimedOut(std::uint32_t caller, core::TrueTime now);
   void Failed(std::uint32_t caller);
   // Its attempt proves nothing: it has crashed, for example.
   void Left(std::uint32_t caller) { callers_[caller] = {}; }
@@ -96,6 +99,9 @@ class Outages {
 
   [[nodiscard]] bool IsProof(std::uint32_t caller) const {
     return callers_[caller].is_open && lost_at_[caller] < callers_[caller].asked_at;
+  }
+  [[nodiscard]] bool IsStarting(core::TrueTime now) const {
+    return !started_at_ && now.time_since_epoch() <= rule_.start;
   }
   void AddToSeries(std::uint32_t caller);
   // `served` is the caller that gets its answer; a number beyond the last one: the run ends.

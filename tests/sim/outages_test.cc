@@ -114,12 +114,26 @@ TEST_F(OutagesOfCallers, EachRefusedConnectionOfAnExporterIsAnAttempt) {
 
 TEST_F(OutagesOfCallers, OnlyALostPacketExcusesATimeout) {
   Ask({1s});
-  outages.TimedOut(kCaller);
-  EXPECT_EQ(At(2s).excused_timeouts, 0U);
+  outages.TimedOut(kCaller, TrueTime{2s});
+  EXPECT_EQ(At(2s).excused_failures, 0U);
   Ask({2s});
   outages.LostPacket(kMember, kCaller, TrueTime{2010ms});
-  outages.TimedOut(kCaller);
-  EXPECT_EQ(At(3s).excused_timeouts, 1U);
+  outages.TimedOut(kCaller, TrueTime{3s});
+  EXPECT_EQ(At(3s).excused_failures, 1U);
+}
+
+TEST_F(OutagesOfCallers, AStartExcusesRefusalsUntilItsLimitOrTheFirstAnswer) {
+  const auto refuse = [this](Duration time) {
+    Ask({time});
+    outages.Refused(kCaller, TrueTime{time});
+    return At(time).excused_failures;
+  };
+  outages = {{.threshold = 500ms, .start = 1s}, 3};
+  EXPECT_EQ(refuse(100ms), 1U);
+  EXPECT_EQ(refuse(1100ms), 1U);
+  outages = {{.threshold = 500ms, .start = 1s}, 3};
+  Serve(100ms, 110ms);
+  EXPECT_EQ(refuse(200ms), 0U);
 }
 
 }  // namespace

@@ -18,7 +18,7 @@ bool TakesRequests(const sim::Report& report) {
 std::uint64_t EndedRequests(const sim::Report& report) {
   const sim::RequestCounts requests = report.requests.value_or(sim::RequestCounts{});
   return requests.answered + requests.refused + requests.timed_out -
-         report.service.value_or(sim::ServiceReport{}).excused_timeouts;
+         report.service.value_or(sim::ServiceReport{}).excused_failures;
 }
 
 absl::Status AvailabilityJudge::Finish(const sim::Plan& plan, sim::Report& report) const {
