@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import fs from "node:fs";
 import {test} from "node:test";
-import {cause, faultline, LAPTOP, newPage, nextFrame, open, press, require, scratch, view} from "./harness.js";
+import {cause, faultline, LAPTOP, newPage, nextFrame, open, press, require, root, scratch, view} from "./harness.js";
 
 const votes = view([cause("raft_votes")]), stale = view([cause("raft_stale_read")]), flagship = view(["flagship"]);
 const explained = (name) => JSON.parse(faultline(["explain", cause(name), "--no-odds", "--format", "json"]));
@@ -40,6 +40,24 @@ for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) =
     }
   });
 }
+
+test("a large cluster opens on its whole story, and folds the nodes that are not in it", async (t) => {
+  const page = await open(t, view([`${root}/tests/testdata/field/many-collectors.txtpb`]), "", LAPTOP);
+  const rows = () => page.evaluate(() => viewer.diagram.panels[0].rows.length);
+  assert.ok((await rows()) < 12);
+  const {width} = await page.locator("#canvas").boundingBox();
+  for (const event of await page.evaluate(() => [...viewer.main.steps])) {
+    const x = await xOf(page, event);
+    assert.ok(x > 0 && x < width, `event ${event} is at ${x}`);
+  }
+  await press(page, "f");
+  assert.ok((await rows()) > 100);
+  await press(page, "f");
+  assert.ok((await rows()) < 12);
+  const folded = await page.evaluate(() => [...viewer.main.folded][0]);
+  await page.evaluate((lane) => viewer.select(viewer.main, viewer.main.lanes[lane].events[3], lane), folded);
+  assert.ok(await page.evaluate((lane) => viewer.diagram.panels[0].rows.some((row) => row.lane === lane), folded));
+});
 
 test("a trace is a waterfall, which marks missing spans and skewed starts", async (t) => {
   const lost = await open(t, view([cause("lost_span_tier")]), "", LAPTOP);

@@ -8,6 +8,7 @@
 
 #include "protocols/core/text.h"
 #include "sim/programs/plan.h"
+#include "tools/explaining/story.h"
 
 namespace tools {
 namespace {
@@ -29,7 +30,11 @@ class TwinSearch {
       const sim::FaultWindow& window = windows.begin()[place];
       if (window.begin > violated_.violation->time) continue;
       Twin twin{base_, std::nullopt, "without " + window.kind};
-      for (const core::NodeId victim : window.nodes) twin.difference += " " + core::Text(victim);
+      if (window.nodes.size() > story::kMostNamed) {
+        twin.difference += core::Texts(" of ", window.nodes.size(), " nodes");
+      } else {
+        for (const core::NodeId victim : window.nodes) twin.difference += " " + core::Text(victim);
+      }
       twin.difference += " at " + core::Text(window.begin);
       std::vector<sim::FaultWindow>& fewer = *twin.experiment.scenario.plan.windows;
       fewer.erase(fewer.begin() + place);

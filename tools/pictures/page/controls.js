@@ -13,6 +13,7 @@ const KEYS = [
   [["2"], "scale: even steps", (viewer) => viewer.setScale("steps")],
   [["3"], "scale: log gaps", (viewer) => viewer.setScale("log")],
   [["t"], "show or hide the twin, the nearest run that holds", (viewer) => viewer.toggleTwin()],
+  [["f"], "in a large cluster, show or fold the nodes that are not in the story", (viewer) => viewer.toggleFolding()],
   [["/"], "search; Enter goes to the next match", () => byId("query").select()],
   [["N", "n"], "previous, next match", (viewer, direction) => viewer.walkFound(direction)],
   [["?"], "this list", () => byId("keys").showModal()],

@@ -8,6 +8,7 @@ const ODDS = 44;
 const SERVICE = 78;   // latency and availability
 const MOST_FAULT_ROWS = 4;
 const FEWEST_REQUESTS_PLOTTED = 20;
+const FOLDED_HEIGHT = 26;
 
 // Gives overlapping faults rows of their own. Returns the number of rows.
 function stackFaults(run) {
@@ -20,7 +21,8 @@ function stackFaults(run) {
   return freeFrom.length;
 }
 
-const shownLanes = (run) => [...run.lanes.keys()].filter((i) => !run.lanes[i].client || run.lanes[i].events.length > 0);
+const shownLanes = (run) =>
+  [...run.lanes.keys()].filter((i) => !run.folded.has(i) && (!run.lanes[i].client || run.lanes[i].events.length > 0));
 
 function layOutPanel(run, top, laneHeight, titled) {
   const panel = {run, top, rows: [], rowOf: []};
@@ -40,6 +42,11 @@ function layOutPanel(run, top, laneHeight, titled) {
     const below = Math.min(Math.round(Math.max((height - strip - 26) / 4, 3)), height - strip);
     panel.rows.push((panel.rowOf[lane] = {lane, top: y, height, strip, y: y + height - strip - below}));
     y += height;
+  }
+  if (run.folded.size > 0) {
+    panel.folded = {top: y, height: FOLDED_HEIGHT, strip: 0, y: y + FOLDED_HEIGHT / 2};
+    for (const lane of run.folded) panel.rowOf[lane] = panel.folded;
+    y += FOLDED_HEIGHT;
   }
   panel.lanesBottom = y;
   panel.bottom = y + LINE + 5;
@@ -156,7 +163,8 @@ class Diagram {
       write("odds", AXIS + 5 + ODDS / 2, pen.ink);
       write("0 %", AXIS + 4 + ODDS, pen.muted);
     }
-    for (const {run, rows, latency, availability} of panels) {
+    for (const {run, rows, folded, latency, availability} of panels) {
+      if (folded) write(counted(run.folded.size, "other"), folded.y, pen.muted);
       for (const row of rows.filter(({height}) => height >= 12)) write(run.lanes[row.lane].name, row.y + row.strip / 2, pen.ink);
       if (!latency) continue;
       write(duration(10 ** this.latencies.high), latency.top + 2, pen.muted);

@@ -14,6 +14,7 @@ function drawRun(frame, panel) {
     if (run.lanes[row.lane].client) drawRequests(frame, panel, row, first, last);
     else drawStates(frame, panel, row, first, last);
   }
+  if (panel.folded) frame.label("not in the story; the key f shows them", frame.left + 4, panel.folded.y, frame.pen.muted, null);
   drawCuts(frame, panel, first, last);
   drawVerticals(frame, panel);
   if (frame.summarised) {
@@ -90,7 +91,8 @@ function drawCuts(frame, panel, first, last) {
     cut.sides ??= sidesOf(cut);
     cut.pairs ??= new Set(cut.links.map(([a, b]) => `${Math.min(a, b)} ${Math.max(a, b)}`));
     cut.sides.forEach((side, i) => {
-      const rows = side.map((lane) => panel.rowOf[lane]).filter(Boolean), inset = Math.min(i * 4, (x1 - x0) / 4);
+      const rows = side.map((lane) => panel.rowOf[lane]).filter((row) => row && row !== panel.folded);
+      const inset = Math.min(i * 4, (x1 - x0) / 4);
       if (rows.length === 0) return;
       drawBracket(pen, rows, x0 + inset, 6);
       if (cut.end !== null) drawBracket(pen, rows, x1 - inset, -6);
@@ -167,6 +169,7 @@ function courseOf(frame, {run, rowOf}, packet) {
 
 function drawPacket(frame, panel, packet, roomy) {
   const {pen} = frame, {run} = panel, fate = run.packets.fate[packet];
+  if (run.folded.has(run.packets.from[packet]) && run.folded.has(run.packets.to[packet])) return;
   const [x0, y0, x1, y1] = courseOf(frame, panel, packet);
   const ends = [run.packets.sent[packet], fate === Fate.delivered ? run.deliveryOf(packet) : -1];
   const chosen = frame.view.run === run && ends.includes(frame.view.event), dark = isPacketInPast(run, packet);

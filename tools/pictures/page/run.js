@@ -5,6 +5,8 @@ const Kind = {start: 0, delivery: 1, timer: 2, sync: 3, request: 4, timeout: 5, 
 const LineKind = {packet: "p", sync: "s", restart: "r", struct: "f"};
 const Fate = {delivered: 0, inFlight: 1};  // every other fate is a loss
 const Ending = {open: 0, answered: 1, refused: 2, timedOut: 3};
+const MOST_UNFOLDED = 20;  // nodes
+const MOST_NAMED = 7;      // an event at more nodes is told as one of a group
 const ENDINGS = ["no answer yet", "answered", "refused", "timed out"];
 
 // The first index in [low, high) at which `reached` is true. It must be true from there on.
@@ -70,6 +72,20 @@ class Run {
     this.indexPackets();
     this.indexRequests();
     for (const [event, lane, name] of data.states) this.lanes[lane].states.push({event, name: this.texts[name]});
+    this.folded = new Set();  // the lanes that share one row
+  }
+
+  // In a large cluster, the nodes that occur in the story only in groups, such as "all 100 nodes crash".
+  uninvolvedLanes() {
+    const nodes = [...this.lanes.keys()].filter((lane) => !this.lanes[lane].client);
+    if (!this.chosen || nodes.length <= MOST_UNFOLDED) return new Set();
+    const involved = new Set([Math.max(this.violation?.lane ?? 0, 0)]);
+    for (const event of this.steps) {
+      const places = this.placesOf(event), packet = this.packetOf[event];
+      if (places.length <= MOST_NAMED) places.forEach((lane) => involved.add(lane));
+      if (packet >= 0) involved.add(this.packets.from[packet]);
+    }
+    return new Set(nodes.filter((lane) => !involved.has(lane)));
   }
 
   indexEvents() {

@@ -11,6 +11,8 @@ class Viewer {
     this.diagram = new Diagram(byId("diagram"), byId("canvas"));
     this.panels = new Panels((run, event, lane) => this.select(run, event, lane));
     this.main = picture.runs[0];
+    this.uninvolved = this.main.uninvolvedLanes();
+    this.fold(this.uninvolved);
     this.query = "";
     this.found = [];
     this.panels.showHeader(picture);
@@ -34,7 +36,8 @@ class Viewer {
     this.layOut();
     const named = run.time[number("event")] !== undefined;
     const event = named ? number("event") : run.violation?.event ?? run.steps[0] ?? 0;
-    if (named || closeUp(run)) this.showAround(run, event);
+    if (!named && this.uninvolved.size > 0) this.showStory(main);
+    else if (named || closeUp(run)) this.showAround(run, event);
     else this.showAll();
     this.select(run, event, run.lanes.findIndex((lane) => lane.name === given.get("node")));
     if (number("from") < number("to") && isFinite(number("to") - number("from"))) this.show(number("from"), number("to"));
@@ -87,6 +90,8 @@ class Viewer {
   showWithMargins(from, to) { this.show(from - (to - from) * 0.03, to + (to - from) * 0.09); }
   showAll() { this.showWithMargins(0, this.scale.length); }
 
+  showStory(run) { this.showWithMargins(this.scale.ofEvent(run, run.steps[0]), this.positionOf(run, run.steps.at(-1))); }
+
   // A short story is shown whole.
   showAround(run, event) {
     const last = Math.min(event + OPENING_EVENTS / 4, run.count - 1);
@@ -133,6 +138,14 @@ class Viewer {
     if (this.picture.twin) this.rescale(this.runs.length > 1 ? [this.main] : this.picture.runs, this.scale.name);
   }
 
+  fold(lanes) {
+    for (const run of this.picture.runs) run.folded = new Set([...lanes].filter((lane) => lane < run.lanes.length));
+  }
+  toggleFolding() {
+    this.fold(this.main.folded.size > 0 ? [] : [...this.uninvolved].filter((lane) => lane !== this.lane));
+    this.layOut();
+  }
+
   // --- the selected event ---
 
   select(run, event, lane) {
@@ -140,7 +153,9 @@ class Viewer {
     event = Math.min(event, run.count - 1);
     const places = run.placesOf(event), other = run !== this.run;
     const broken = run.violation?.event === event ? run.violation.lane : -1;
-    this.lane = [lane, broken, this.lane].find((lane) => places.includes(lane)) ?? run.laneOf(event);
+    this.lane = [lane, broken, this.lane].find((lane) => places.includes(lane)) ??
+                places.find((lane) => !run.folded.has(lane)) ?? run.laneOf(event);
+    if (run.folded.delete(this.lane)) this.layOut();
     Object.assign(this, {run, event});
     if (other) {
       this.panels.showTables(this.picture, run);
