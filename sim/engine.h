@@ -306,6 +306,7 @@ class Engine {
   // --- files beside the journal (engine_files.cc) -------------------------------------
 
   void GiveFiles(std::uint32_t per_node);
+  void AllowNewDisks(bool takes_orders);
   // The file that this sync event concerns; nullopt: the journal.
   static std::optional<std::uint32_t> FileOf(const Event& sync);
   void WriteFile(std::uint32_t node, std::uint32_t file);

@@ -1,4 +1,5 @@
 // The nodes' inboxes (lines), disks, crashes and restarts.
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -182,6 +183,15 @@ void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& 
   physics_.processes[node].start_due = physics_.processes[node].reading = false;
   DropLine(node, control);
   control.Tell(core::NodeId{node}, facts::Crashed{});
+}
+
+void Engine::AllowNewDisks(bool takes_orders) {
+  physics_.replacements.resize(node_count());
+  physics_.members_rejoin = !takes_orders;
+  const auto adds = [](const auto& fault) { return fault.kind == "add_member"; };
+  const bool has_operator =
+      plan_->windows ? std::ranges::any_of(*plan_->windows, adds) : std::ranges::any_of(plan_->faults, adds);
+  if (physics_.members_rejoin && has_operator) physics_.roles.holdings.Track(physics_.members);
 }
 
 // The node first reads its disk, which takes time.

@@ -79,6 +79,17 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
   note("run.keep_quorum", by_quorum, "");
 }
 
+void NoteHalted(const Plan& plan, std::size_t typed, const Physics& physics, std::vector<Note>& notes) {
+  if (!physics.members_rejoin || physics.roles.holdings.tracks()) return;
+  if (std::ranges::none_of(physics.processes, &Process::halted)) return;
+  for (std::size_t place = 0; place < typed; ++place) {
+    if (plan.faults[place].kind != "wipe") continue;
+    notes.push_back({absl::StrCat("faults[", place, "].kind"),
+                     "a wiped member stays down until a fault add_member gives it a new disk", true});
+    return;
+  }
+}
+
 }  // namespace
 
 std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine) {
@@ -91,6 +102,7 @@ std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine) {
   }
   for (std::size_t place = 0; place < counts.size(); ++place) NoteFault(plan, place, counts[place], engine, notes);
   NoteSpared(plan, counts, engine.physics(), notes);
+  NoteHalted(plan, counts.size(), engine.physics(), notes);
   return notes;
 }
 

@@ -46,9 +46,19 @@ bool NeedsNewDisk(std::uint32_t node, const Physics& physics) {
          !physics.Sound(node);
 }
 
+// Without a leader there is nobody to ask, so the new disk is all that a member needs.
+void GiveNewDisks(FaultScope& scope) {
+  for (const core::NodeId victim : scope.victims()) {
+    const std::uint32_t node = core::Number(victim);
+    if (NeedsNewDisk(node, scope.physics) && scope.physics.ReplaceDisk(node)) scope.Effect();
+  }
+  scope.TickAfter(kLooksEvery);
+}
+
 }  // namespace
 
 void GiveOrders(FaultScope& scope) {
+  if (scope.physics.members_rejoin) return GiveNewDisks(scope);
   const std::optional<core::Order> order = NextOrder(scope);
   if (!order) return scope.Finish();
   scope.TickAfter(kLooksEvery);

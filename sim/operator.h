@@ -2,6 +2,8 @@
 //
 // The operator gives the order on the leader's machine, so no link is involved. It checks the nodes' announcements ten
 // times a second. The window ends as soon as all orders are done. An order is not undone when the window ends.
+//
+// In a protocol without a leader, the operator only replaces the victims' lost disks, for as long as the window lasts.
 #pragma once
 
 #include "sim/fault.h"

@@ -18,6 +18,7 @@
 #include "protocols/core/membership.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
+#include "sim/holdings.h"
 #include "sim/voters.h"
 
 namespace facts {
@@ -64,6 +65,7 @@ struct Roles {
   core::Index applied;                  // the last entry that any node has applied
   core::Epoch applied_epoch;            // of that entry
   std::vector<std::uint32_t> roleless;  // members that take no part in elections, and so are no followers
+  Holdings holdings;
 
   // Takes a single fact. A variant of facts would match this overload and be silently ignored.
   template <class F>
@@ -105,6 +107,14 @@ struct Roles {
   void Learn(std::uint32_t node, const facts::MembershipAdopted& f) {
     membership[node] = f.membership;
     voters.Adopt(node, f);
+  }
+  void Learn(std::uint32_t node, const facts::UpdateKnown& f) {
+    if (holdings.tracks()) [[unlikely]]
+      holdings.Known(node, f.name);
+  }
+  void Learn(std::uint32_t /*node*/, const facts::UpdateAcknowledged& f) {
+    if (holdings.tracks()) [[unlikely]]
+      holdings.Acknowledged(f.name);
   }
   void Crashed(std::uint32_t node) {
     if (leader == node) leader.reset();

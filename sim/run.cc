@@ -113,7 +113,7 @@ void ReportDisks(const Physics& physics, const Plan& plan, bool coreless, Report
                                  " disks must be intact, to keep each write and to acknowledge new ones; damaged:");
   }
   for (std::uint32_t node = 0; node < physics.members; ++node) {
-    if (!physics.Sound(node)) report.excused += " n" + std::to_string(node);
+    if (!physics.Intact(node)) report.excused += " n" + std::to_string(node);
   }
   report.excused += " (injected)";
 }

@@ -68,6 +68,10 @@ struct Forks<false> {
 };
 }  // namespace internal
 
+// A new disk replaces only the journal, and only that of a node which halts at damage.
+template <class N>
+inline constexpr bool kGetsNewDisks = core::Replaceable<N> && !core::HasFiles<N> && !core::HandlesDamage<N>;
+
 template <core::Node N>
 class World : public Engine {
  public:
@@ -79,8 +83,7 @@ class World : public Engine {
         hosts_(shape.nodes),
         timers_(shape.nodes) {
     if constexpr (core::HasFiles<N>) GiveFiles(N::kExtraFiles);
-    if constexpr (core::Replaceable<N> && !core::HasFiles<N> && !core::HandlesDamage<N>)
-      physics_.replacements.resize(shape.nodes);
+    if constexpr (kGetsNewDisks<N>) AllowNewDisks(core::TakesOrders<N>);
     if constexpr (kHasOwnStates) {
       physics_.own_states.declared = core::kDeclaredStates<N>;
       physics_.own_states.nodes.resize(shape.nodes);

@@ -297,6 +297,7 @@ constexpr BoundProtocol Bound() {
           .draw_config = DrawParameters<Config>,
           .needs = NeedsOf<Config>,
           .takes_orders = core::TakesOrders<Node>,
+          .gets_new_disks = sim::kGetsNewDisks<Node>,
           .histories = [](const sim::Plan&) { return facts::DescribesRequests<Node> || core::ServesCalls<Node>; },
           .run = RunClients<Node, Config>,
           .of_clients = kNames<Node>,

@@ -126,16 +126,23 @@ bool Physics::HasSoundQuorum() const {
 }
 
 bool Physics::IsRetired(std::uint32_t node) const {
-  if (replacements.empty() || clients_choose_voters || node >= members) return false;
+  if (replacements.empty() || members_rejoin || clients_choose_voters || node >= members) return false;
   return roles.voters.All(AnyNode, [node](const core::Membership& one) { return !one.Contains(core::NodeId{node}); });
 }
 
 bool Physics::ReplaceDisk(std::uint32_t node) {
-  if (std::max(core::Index{roles.log_length[node]}, roles.accepted[node]) > roles.applied) return false;
-  if (!roles.voters.All(AnyNode, [node](const core::Membership& one) { return !one.Votes(core::NodeId{node}); }))
-    return false;
-  replacements[node] = {std::ranges::max(roles.epoch) + 1, roles.applied, roles.applied_epoch};
-  roles.missing[node] = roles.applied;
+  if (members_rejoin) {
+    core::Epoch& new_disks = replacements[node].fence;
+    if (new_disks.value == core::kMostNewDisks) return false;
+    new_disks = new_disks + 1;
+    roles.holdings.Replaced(node);
+  } else {
+    if (std::max(core::Index{roles.log_length[node]}, roles.accepted[node]) > roles.applied) return false;
+    if (!roles.voters.All(AnyNode, [node](const core::Membership& one) { return !one.Votes(core::NodeId{node}); }))
+      return false;
+    replacements[node] = {std::ranges::max(roles.epoch) + 1, roles.applied, roles.applied_epoch};
+    roles.missing[node] = roles.applied;
+  }
   Process& process = processes[node];
   process.new_disk = true;
   if (std::exchange(process.halted, false) && process.crashes == 0) orders.push_back({Order::Kind::kRestart, node, {}});

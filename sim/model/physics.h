@@ -162,7 +162,9 @@ struct Physics {
   // Whether the node can run with its durable state intact: it has not halted, and is not about to halt at a restart.
   bool Sound(std::uint32_t node) const;
   // Sound, and not still catching up on a new disk.
-  [[nodiscard]] bool Intact(std::uint32_t node) const { return Sound(node) && roles.missing[node] == core::Index{}; }
+  [[nodiscard]] bool Intact(std::uint32_t node) const {
+    return Sound(node) && roles.missing[node] == core::Index{} && !roles.holdings.Lacks(node);
+  }
   // Whether the intact nodes are a majority of the voters, or satisfy `owes_service`.
   bool HasSoundQuorum() const;
   // Whether an operator has removed the node, so that the cluster does not depend on its disk.
@@ -213,6 +215,7 @@ struct Physics {
   std::vector<MachineFaults> machines;          // by node; empty unless the nodes are programs
   ServiceRule owes_service;                     // replaces `quorum`, except in the disk budget
   OwnStates own_states;
+  bool members_rejoin = false;  // with a new disk and by themselves, since the protocol has no leader that adds them
 };
 
 // Chooses the disks that the budget does not protect. An application's disk is always protected: it has no replica.

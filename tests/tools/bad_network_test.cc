@@ -59,7 +59,7 @@ TEST_F(BadNetwork, ALongerLimitCuresNoOutage) {
 
 // About 5 % of the requests time out, and 2 % are refused before the first election.
 TEST_F(BadNetwork, LostPacketsAreNoOutage) {
-  for (const std::string load : {"workload { clients: 3 } expect { availability: '96%' }",
+  for (const std::string load : {"workload { clients: 3 } expect { availability: '99%' }",
                                  "traces { generated { services: 10 every: '100ms' } }"}) {
     Write("s.txtpb", "cluster { protocol: 'raft' network { loss: '2%' } } " + load);
     const std::string json =
@@ -69,6 +69,8 @@ TEST_F(BadNetwork, LostPacketsAreNoOutage) {
 }
 
 TEST_F(BadNetwork, AClusterThatNoPacketReachesIsNeverAvailable) {
+  EXPECT_THAT(Said(1, "leader-link", "--set cluster.clients.loss=100% --set expect.availability=1% --keep-going"),
+              ContainsRegex("availability +violated"));
   EXPECT_THAT(Faultline("run " + Field("leader-link.txtpb") + " --set cluster.clients.loss=100%").out,
               HasSubstr("available   0.0 %"));
 }
@@ -179,6 +181,49 @@ TEST_F(BadNetwork, ALostDiskIsExcusedForTheTrueReason) {
   EXPECT_THAT(Said(2, "empty-disk"), HasSubstr("did nothing"));
   EXPECT_THAT(Faultline("run " + Field("empty-disk.txtpb") + " --set cluster.disk.budget=unrestricted").out,
               AllOf(HasSubstr("5 of 5 disks must be intact"), Not(HasSubstr("no majority"))));
+}
+
+class EmptyDisk : public BadNetwork, public testing::WithParamInterface<std::string> {
+ protected:
+  [[nodiscard]] std::string Cluster(const std::string& settings) const {
+    const std::string acks = GetParam() == "swim" ? "" : "config { key: 'acks' value: '2' } ";
+    return "cluster { protocol: '" + GetParam() + "' " + acks + settings + " } ";
+  }
+};
+
+TEST_P(EmptyDisk, AMemberReturnsAfterAddMemberAndCatchesUp) {
+  const std::string wipe = Cluster("disk { budget: 'unrestricted' }") + "run { core: 'all' } " +
+                           "faults { kind: 'wipe' at: '4s' lasts: '1s' targets: 'n1' } ";
+  Write("lost.txtpb", wipe);
+  const std::string lost = Faultline("run lost.txtpb --verbose").out;
+  EXPECT_THAT(lost, AllOf(HasSubstr("1 node halted"), HasSubstr("until a fault add_member")));
+  Write("back.txtpb", wipe + "faults { kind: 'add_member' at: '6s' lasts: '1s' targets: 'n1' }");
+  // Each of the five nodes is checked, and in SWIM for each other one.
+  EXPECT_THAT(
+      Exits(0, "run back.txtpb --verbose --save s.seed"),
+      AllOf(HasSubstr("0 nodes halted"), ContainsRegex(GetParam() == "swim" ? "swim-completeness +holds +judged 20\n"
+                                                                            : "updates-spread +holds +judged 5\n")));
+  Exits(0, "replay s.seed");
+}
+
+// Late answers that were meant for the old disk, forgotten tombstones and second replacements all occur here.
+TEST_P(EmptyDisk, MembersThatReturnAgainAndAgainBreakNoInvariant) {
+  Write("s.txtpb", Cluster("") + "faults { kind: 'wipe' every: '500ms..2s' lasts: '10ms..1s' targets: 'all' } " +
+                       "faults { kind: 'add_member' every: '1s..2s' lasts: '500ms' targets: 'all' }");
+  Exits(0, "fuzz s.txtpb --explore --runs 200 --no-shrink");
+  if (GetParam() != "swim") Exits(0, "fuzz s.txtpb --explore --runs 200 --set cluster.config.conflicts=siblings");
+}
+
+INSTANTIATE_TEST_SUITE_P(Protocols, EmptyDisk, testing::Values("gossip", "causal_broadcast", "swim"),
+                         [](const auto& protocol) { return protocol.param; });
+
+TEST_F(BadNetwork, ANewDiskHidesNoLostSpan) {
+  const std::string all_disks =
+      "cluster { protocol: 'gossip' disk { budget: 'unrestricted' } } traces { generated { every: '100ms' } } "
+      "faults { kind: 'wipe' at: '10s' lasts: '1s' targets: 'all' } "
+      "faults { kind: 'add_member' at: '12s' lasts: '1s' targets: 'all' }";
+  Write("s.txtpb", all_disks);
+  EXPECT_THAT(Exits(2, "run s.txtpb"), AllOf(HasSubstr("disks must be intact"), ContainsRegex("lost at cluster")));
 }
 
 // --- large clusters ---

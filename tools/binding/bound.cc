@@ -87,6 +87,7 @@ void HintAtServiceRule(sim::Plan& plan) {
 }
 
 std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {
+  if (kind == core::Order::Kind::kAdd && bound.gets_new_disks) return "";
   if (!bound.takes_orders) {
     return absl::StrCat(plan.protocol, " accepts no such command: an operator cannot choose its members or its leader");
   }

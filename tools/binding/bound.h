@@ -105,6 +105,7 @@ struct BoundProtocol {
   std::vector<core::Parameter> (*draw_config)(core::Duration, const scenarios::SwarmDraw&) = nullptr;
   core::Needs (*needs)(const sim::Plan&) = nullptr;
   bool takes_orders = false;
+  bool gets_new_disks = false;
   bool (*histories)(const sim::Plan&) = nullptr;
   absl::StatusOr<sim::Report> (*run)(const Job&) = nullptr;
   absl::StatusOr<sim::Report> (*collect)(const Job&) = nullptr;
