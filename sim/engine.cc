@@ -311,6 +311,7 @@ std::optional<LagReport> Engine::behind() const {
 // If no majority reaches all clients (say, a region is cut off with its clients), it must still serve those it reaches.
 void Engine::LookWhoCanServe() {
   changed_at_ = physics_.now;
+  callers_.outages.Disabled(IsDisabled(), physics_.now);
   const Network& network = physics_.network;
   const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
   if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return callers_.service.Disturbed(true, physics_.now);
@@ -662,6 +663,7 @@ void Engine::CarryOutOrders(NodeControl& control) {
     }
   }
   physics_.orders.clear();
+  callers_.outages.Disabled(IsDisabled(), physics_.now);
 }
 
 // The storm is over; see settle.h.

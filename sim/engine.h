@@ -392,6 +392,7 @@ class Engine {
   // found.
   std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
+  [[nodiscard]] bool IsDisabled() const;
   [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
   [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
   [[nodiscard]] bool HasFaultWithoutVictim() const;

@@ -37,6 +37,36 @@ facts::Health Engine::HealthOfMembers() const {
   return health;
 }
 
+// Callers are served by the first tier, or else by the members. A protocol with elections also needs a majority, which
+// one of its nodes must reach. Programs may need more or less, so only their callers' attempts show an outage.
+bool Engine::IsDisabled() const {
+  if (plan_->programs) return false;
+  const Network& network = physics_.network;
+  const auto runs = [this](std::uint32_t node) {
+    return physics_.processes[node].up() && physics_.processes[node].pauses == 0;
+  };
+  const auto reached_by = [&](std::uint32_t node, std::uint32_t begin, std::uint32_t end, std::uint32_t enough) {
+    std::uint32_t reached = 0;
+    for (std::uint32_t other = begin; other < end && reached < enough; ++other)
+      reached += (other >= node_count() || runs(other)) && network.Linked(node, other) ? 1 : 0;
+    return reached == enough;
+  };
+  const bool has_tiers = !physics_.tiers.empty();
+  const std::uint32_t first = has_tiers ? physics_.tiers.front().first : 0;
+  const std::uint32_t end = has_tiers ? first + physics_.tiers.front().nodes : physics_.members;
+  const std::uint32_t callers = physics_.first_application();
+  bool has_caller = false;
+  for (std::uint32_t caller = callers; caller < network.endpoints() && !has_caller; ++caller)
+    has_caller = caller >= node_count() || runs(caller);
+  bool is_reached = !has_caller, has_majority = has_tiers || !plan_->elects;
+  for (std::uint32_t node = first; node < end && !(is_reached && has_majority); ++node) {
+    if (!runs(node)) continue;
+    is_reached = is_reached || reached_by(node, callers, network.endpoints(), 1);
+    has_majority = has_majority || reached_by(node, first, end, core::Majority(physics_.members));
+  }
+  return !is_reached || !has_majority;
+}
+
 bool Engine::HasFaultWithoutVictim() const {
   return std::ranges::any_of(open_, [this](std::uint32_t place) {
     return FaultKinds()[windows_[place].kind]->order || windows_[place].window.nodes.empty();

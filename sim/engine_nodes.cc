@@ -210,6 +210,7 @@ bool Engine::EndRead(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   physics_.processes[event.to].reading = false;
   BootNode(event.to, control);
+  callers_.outages.Disabled(IsDisabled(), physics_.now);
   return true;
 }
 

@@ -648,10 +648,16 @@ class World : public Engine {
 
   // --- messages ----------------------------------------------------------------
 
+  static constexpr bool kExports = requires(const typename N::Message& message) { N::RelaysExport(message); };
+
   void Post(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
     if (core::Rarely(from == to)) return PostToSelf(to, std::move(message));
     if (to >= node_count()) [[unlikely]]
       NoSuchReceiver(from, to);
+    if constexpr (kExports) {
+      if (core::Rarely(N::RelaysExport(message)) && plan_->exporter.tcp)
+        return PostOnAnyLink(from, to, std::move(message));
+    }
     const Network::Flight flight = SendPlainly(from, to, kMessage, transport_.messages.next(), to);
     if (flight.outcome == Network::Flight::Outcome::kArrives) [[likely]] {
       transport_.messages.Emplace(from, flight.number, std::move(message));
@@ -664,6 +670,11 @@ class World : public Engine {
     if (callers_.meter && from >= physics_.members && to < physics_.members)
       callers_.meter->Asked(from, 0, physics_.now);
     physics_.network.NextCarries(message.index());
+    if constexpr (kExports) {
+      const auto timeout =
+          plan_->exporter.tcp ? N::TimeoutOf(core::NodeId{from}, core::NodeId{to}, message, config_) : std::nullopt;
+      if (timeout) physics_.network.NextIsAwaited(*timeout);
+    }
     Send(from, to, kMessage, to, std::move(message), [this, from](std::uint32_t number, typename N::Message&& content) {
       return transport_.messages.Emplace(from, number, std::move(content));
     });

@@ -172,6 +172,27 @@ struct NodeOf {
   }
   core::Fingerprint DurableFingerprint() const { return substrate.DurableFingerprint(); }
 
+  // Whether a member passes an export on to its leader, or gets it back. It does so only once, and relies on TCP.
+  static bool RelaysExport(const Message& message) {
+    bool relays = false;
+    core::Visit(
+        [&relays]<class M>(const M&) {
+          relays = requires { M::kRelaysRequest; };
+        },
+        message);
+    return relays;
+  }
+  // How long the exporter waits for the attempt that this message belongs to. None: it belongs to no export.
+  static std::optional<core::Duration> TimeoutOf(core::NodeId from, core::NodeId to, const Message& message,
+                                                 const Config& config) {
+    if (config.traffic == nullptr) return std::nullopt;
+    if (std::holds_alternative<ExportAnswer>(message) || std::holds_alternative<ExportRefused>(message))
+      return ExportTimeout(*config.traffic, to, from);
+    if (std::holds_alternative<Export>(message) || RelaysExport(message))
+      return ExportTimeout(*config.traffic, from, to);
+    return std::nullopt;
+  }
+
   static Message Lift(typename Substrate::Message&& message) { return core::Widen<Message>(std::move(message)); }
   static Message Lift(const typename Substrate::Message& message) { return core::Widen<Message>(message); }
   static Record Lift(typename Substrate::Record&& record) { return core::Widen<Record>(std::move(record)); }

@@ -1,4 +1,5 @@
 #include "protocols/collector/traffic.h"
+#include "protocols/collector/tiers/topology.h"
 
 #include <algorithm>
 #include <map>
@@ -30,6 +31,19 @@ core::Duration ReplayLength(const Traffic& traffic) {
   core::Duration length{};
   for (const tracing::RecordedExport& recorded : traffic.recorded) length = std::max(length, recorded.at);
   return length / traffic.speed;
+}
+
+core::Duration ExportTimeout(const Traffic& traffic, core::NodeId sender, core::NodeId receiver) {
+  const ExporterConfig& sdk = traffic.exporter;
+  const core::Duration of_application = sdk.deadline.count() > 0 ? std::min(sdk.timeout, sdk.deadline) : sdk.timeout;
+  if (traffic.tiers.topology == nullptr) return of_application;
+  for (const tiers::Tier& tier : traffic.tiers.topology->tiers) {
+    if (!tier.nodes.Contains(sender)) continue;
+    const auto sends_there = [receiver](const tiers::ExporterConfig& one) { return one.receivers.Contains(receiver); };
+    const auto exporter = std::ranges::find_if(tier.exporters, sends_there);
+    return exporter != tier.exporters.end() ? exporter->queue.timeout : tier.forwarding.timeout;
+  }
+  return of_application;
 }
 
 }  // namespace collector::inline shipped

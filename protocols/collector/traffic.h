@@ -87,4 +87,7 @@ Assignment Assign(const Traffic& traffic);
 // The time from the start of the run to the last recorded export.
 core::Duration ReplayLength(const Traffic& traffic);
 
+// The timeout of one attempt to export. A sender that is no collector of a tier has that of the applications.
+core::Duration ExportTimeout(const Traffic& traffic, core::NodeId sender, core::NodeId receiver);
+
 }  // namespace collector::inline shipped

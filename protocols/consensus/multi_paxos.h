@@ -115,6 +115,7 @@ struct NodeOf {
   struct SnapshotDue {};
   // A client request that a follower forwards to the leader.
   struct Propose {
+    static constexpr bool kRelaysRequest = true;
     Proposal proposal;
   };
   using Message =

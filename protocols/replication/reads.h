@@ -26,6 +26,7 @@ struct ReadIndexReply {
 };
 // The node that a request was forwarded to is not the leader, or cannot accept it now.
 struct Refused {
+  static constexpr bool kRelaysRequest = true;
   RequestId request;
 };
 

@@ -245,7 +245,7 @@ Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, C
     fate.is_unlucky = false;  // no export waits for a call
   } else {
     Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
-    if (core::Rarely(PlanOf(from, to).tcp)) KeepIfLost(from, to, size, fate);
+    if (core::Rarely(PlanOf(from, to).tcp || timeout_of_next_.has_value())) KeepIfLost(from, to, now, size, fate);
   }
   return fate;
 }

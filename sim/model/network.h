@@ -222,6 +222,8 @@ class Network {
   std::uint32_t FindMessage(std::string_view name) const;
   // The type of the next packet between two nodes.
   void NextCarries(std::size_t message) { carried_ = static_cast<std::uint32_t>(message); }
+  // The next packet belongs to a request with this timeout. It uses TCP on any link.
+  void NextIsAwaited(core::Duration timeout) { timeout_of_next_ = timeout; }
 
   // Whether Send needs packet sizes, in bytes.
   bool needs_sizes() const { return need_sizes_ > 0; }
@@ -328,6 +330,7 @@ class Network {
   struct Segment {
     std::uint64_t size = 0;
     std::uint32_t message = 0;  // its type
+    core::TrueTime expires = core::TrueTime::max();
     int retries = 0;
     bool is_orphan = false;                     // its connection has ended
     std::optional<std::uint32_t> arrives_as{};  // the number of the copy that got through
@@ -364,7 +367,7 @@ class Network {
   // network_tcp.cc
   [[nodiscard]] core::Duration RetransmissionTimeout(std::uint32_t from, std::uint32_t to, int retries) const;
   bool GetsThrough(const Fate& fate);
-  void KeepIfLost(std::uint32_t from, std::uint32_t to, std::uint64_t size, Fate& fate);
+  void KeepIfLost(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size, Fate& fate);
   void CloseConnection(std::uint32_t a, std::uint32_t b);
 
   [[gnu::noinline]] void AddStates(std::uint32_t from);
@@ -412,6 +415,7 @@ class Network {
   std::vector<std::uint32_t> active_;           // numbers, in the order in which they were added
   std::span<const std::string_view> message_names_;
   std::uint32_t carried_ = 0;
+  std::optional<core::Duration> timeout_of_next_;
   MessageCounts counts_;
   std::vector<std::uint32_t> calls_;               // by application: packets sent to other applications
   std::vector<core::List<std::uint32_t>> resets_;  // by node; empty unless the nodes are programs

@@ -1,8 +1,10 @@
-// The network's model of TCP: a sender repeats a lost packet until it arrives.
+// The network's model of TCP: a sender repeats a lost packet until it arrives, or until its request times out. The
+// caller then closes the connection, or cancels the call.
 //
 // A message is one segment, and an acknowledgement is never lost. A repeated packet holds up no later one, as if each
 // had its own connection. Until it is repeated, the packet stays in flight, and its event is its sender's timer.
 #include <algorithm>
+#include <utility>
 
 #include "sim/model/network.h"
 #include "sim/model/tcp_timeouts.h"
@@ -22,10 +24,16 @@ bool Network::GetsThrough(const Fate& fate) {
   return false;
 }
 
-void Network::KeepIfLost(std::uint32_t from, std::uint32_t to, std::uint64_t size, Fate& fate) {
+void Network::KeepIfLost(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size, Fate& fate) {
+  const std::optional<core::Duration> timeout = std::exchange(timeout_of_next_, std::nullopt);
   if (GetsThrough(fate)) return;
+  const core::TrueTime expires = timeout ? now + *timeout : core::TrueTime::max();
+  if (now + RetransmissionTimeout(from, to, 0) >= expires) {
+    fate.copies = 0;
+    return;
+  }
   watches_arrivals_ = true;
-  unacknowledged_[{from, to, fate.number}] = {.size = size, .message = carried_};
+  unacknowledged_[{from, to, fate.number}] = {.size = size, .message = carried_, .expires = expires};
   fate = {.copies = 1,
           .delay = {RetransmissionTimeout(from, to, 0), {}},
           .number = fate.number,
@@ -49,8 +57,12 @@ Network::Retransmission Network::Retransmit(std::uint32_t from, std::uint32_t to
   carried_ = segment.message;
   Fate fate{.number = PacketsOf(from, to)++};
   DecideAgain(from, to, now, chooser, effects, segment.size, fate);
-  if (!GetsThrough(fate))
-    return {Step::kWaits, 0, now + RetransmissionTimeout(from, to, ++segment.retries), fate.is_unlucky};
+  if (!GetsThrough(fate)) {
+    const core::TrueTime next = now + RetransmissionTimeout(from, to, ++segment.retries);
+    if (next < segment.expires) return {Step::kWaits, 0, next, fate.is_unlucky};
+    unacknowledged_.erase(found);
+    return {Step::kGivenUp, 0, {}, fate.is_unlucky};
+  }
   counts_.duplicated -= fate.copies - 1;  // the receiver's TCP discards a second copy
   segment.arrives_as = fate.number;
   return {Step::kWaits, 0, now + fate.delay[0]};

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "sim/time_bounds.h"
 
@@ -20,6 +21,7 @@ void Outages::Asked(std::uint32_t caller, core::TrueTime now) {
   Failed(caller);
   callers_[caller].asked_at = now;
   callers_[caller].is_open = true;
+  is_needed_ = true;
 }
 
 void Outages::Refused(std::uint32_t caller, core::TrueTime now) {
@@ -28,7 +30,8 @@ void Outages::Refused(std::uint32_t caller, core::TrueTime now) {
 }
 
 void Outages::TimedOut(std::uint32_t caller, core::TrueTime now) {
-  if (IsStarting(now) || !IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed)) ++excused_;
+  const bool may_be_unlucky = !IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed);
+  if (IsStarting(now) || (may_be_unlucky && !MetDisabled(caller))) ++excused_;
   Failed(caller);
 }
 
@@ -44,6 +47,19 @@ void Outages::FaultBegan(core::TrueTime now) {
   started_at_ = now;
   served_at_ = now;
   series_ = {};
+}
+
+void Outages::Disabled(bool is_disabled, core::TrueTime now) {
+  if (is_disabled == disabled_since_.has_value()) return;
+  if (is_disabled) {
+    disabled_since_ = now;
+    is_needed_ = std::ranges::any_of(callers_, [](const Caller& caller) { return caller.is_open || caller.pauses; });
+    return;
+  }
+  std::erase_if(disabled_, [this](const Period& period) { return period.until <= served_at_; });
+  if (is_needed_) disabled_.push_back({*disabled_since_, now});
+  disabled_since_.reset();
+  enabled_at_ = now;
 }
 
 void Outages::AddToSeries(std::uint32_t caller) {
@@ -66,11 +82,25 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   }
   const bool is_held = is_served && IsProof(served);
   const core::TrueTime asked_at = is_held ? std::max(callers_[served].asked_at, served_at_) : now;
-  if (series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures)) {
-    if (asked_at - series_.last <= rule_.threshold) return Count(std::min(series_.first, asked_at), now);
-    Count(series_.first, series_.last);
+  std::vector<Period> proven = std::exchange(disabled_, {});
+  if (disabled_since_ && is_needed_) proven.push_back({*disabled_since_, now});
+  proven.push_back({asked_at, now});
+  if (series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures))
+    proven.push_back({series_.first, asked_at - series_.last <= rule_.threshold ? now : series_.last});
+  CountUnion(std::move(proven));
+}
+
+void Outages::CountUnion(std::vector<Period> periods) {
+  std::ranges::sort(periods, {}, &Period::from);
+  Period joined{served_at_, served_at_};
+  for (const Period& period : periods) {
+    if (period.from > joined.until) {
+      Count(joined.from, joined.until);
+      joined.from = period.from;
+    }
+    joined.until = std::max(joined.until, period.until);
   }
-  Count(asked_at, now);
+  Count(joined.from, joined.until);
 }
 
 void Outages::Count(core::TrueTime from, core::TrueTime until) {

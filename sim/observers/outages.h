@@ -1,11 +1,12 @@
 // Outages: the periods in which the cluster could not serve its callers. Every command takes its figures from here.
 //
-// A caller that waits proves little: its packet may be lost, or it may back off. So an outage needs one of two proofs,
-// while no caller is served:
+// A caller that waits proves little: its packet may be lost, or it may back off. So an outage needs one of three
+// proofs, while no caller is served:
 //
 // * Several attempts in a row fail. The outage lasts from the start of the first to the start of the last, or to the
 //   next answer if that attempt follows closely.
 // * One attempt is served, but late.
+// * A caller waits or asks while faults have stopped or cut off too many nodes. The outage is that whole period.
 //
 // An attempt proves nothing if a link lost its request or its answer by chance. For example, a caller asks at 1 s, 3 s
 // and 5 s in vain, and is served at 30 s. That is an outage from 1 s to 5 s, since nobody asked afterwards.
@@ -79,6 +80,8 @@ class Outages {
   void LostPacket(std::uint32_t from, std::uint32_t to, core::TrueTime now) { lost_at_[from] = lost_at_[to] = now; }
   // Until the first fault or answer, the cluster is still starting.
   void FaultBegan(core::TrueTime now);
+  // Whether too few nodes run and reach each other, or none of them reaches a caller.
+  void Disabled(bool is_disabled, core::TrueTime now);
   void EndStorm(core::TrueTime now) { storm_ends_ = now; }
 
   // Fills the fields about outages.
@@ -97,6 +100,14 @@ class Outages {
     core::TrueTime first{}, last{};  // their beginnings
   };
 
+  struct Period {
+    core::TrueTime from{}, until{};
+  };
+
+  // A lost packet or the start explains no failure at such a time.
+  [[nodiscard]] bool MetDisabled(std::uint32_t caller) const {
+    return disabled_since_ || enabled_at_ > callers_[caller].asked_at;
+  }
   [[nodiscard]] bool IsProof(std::uint32_t caller) const {
     return callers_[caller].is_open && lost_at_[caller] < callers_[caller].asked_at;
   }
@@ -106,6 +117,8 @@ class Outages {
   void AddToSeries(std::uint32_t caller);
   // `served` is the caller that gets its answer; a number beyond the last one: the run ends.
   void EndGap(std::uint32_t served, core::TrueTime now);
+  // Counts the parts since the last answer. Periods that overlap are one outage.
+  void CountUnion(std::vector<Period> periods);
   void Count(core::TrueTime from, core::TrueTime until);
 
   OutageRule rule_;
@@ -113,6 +126,10 @@ class Outages {
   std::vector<core::TrueTime> lost_at_;  // likewise
   core::TrueTime served_at_{};
   Series series_;
+  std::optional<core::TrueTime> disabled_since_;
+  core::TrueTime enabled_at_{};
+  bool is_needed_ = false;        // a caller has waited since `disabled_since_`
+  std::vector<Period> disabled_;  // earlier such periods, since the last long gap
   std::optional<core::TrueTime> started_at_;
   core::Duration slow_start_{};
   core::TrueTime storm_ends_ = core::TrueTime::max();

@@ -70,27 +70,62 @@ def attempts_in(lines):
     return attempts
 
 
-def outages_of(attempts, threshold):
+def disabled_periods(lines, nodes, elects):
+    """The periods in which no running node reaches the clients, or a majority is missing."""
+    down, faults, periods, since = set(), [], [], None
+    for time, text in lines:
+        if change := re.match(r"(n\d+) (crashes|stops|restarts)", text):
+            (down.discard if change[2] == "restarts" else down.add)(change[1])
+        elif fault := re.match(r"fault (pause|partition) (begins|ends) \[(.*)\]", text):
+            (faults.append if fault[2] == "begins" else faults.remove)((fault[1], frozenset(fault[3].split())))
+        elif text.startswith("the fault phase is over"):
+            faults.clear()
+        else:
+            continue
+        paused = {node for kind, victims in faults if kind == "pause" for node in victims}
+        sides = Counter(tuple(node in victims for kind, victims in faults if kind == "partition")
+                        for node in {f"n{number}" for number in range(nodes)} - down - paused)
+        works = any(not any(side) for side in sides) and (not elects or 2 * max(sides.values()) > nodes)
+        if works and since is not None:
+            periods.append((since, time))
+        since = None if works else time if since is None else since
+    return periods
+
+
+def joined(periods):
+    union = []
+    for begin, end in sorted(periods):
+        if union and begin <= union[-1][1]:
+            union[-1] = (union[-1][0], max(end, union[-1][1]))
+        else:
+            union.append((begin, end))
+    return union
+
+
+def outages_of(attempts, disabled, threshold):
     """By docs/reference/liveness.md, for links without loss. Returns pairs of times."""
+    disabled = [(begin, end) for begin, end in disabled
+                if any(one.began <= end and one.ended > begin for one in attempts)]
     outages, since = [], 0.0
     for served in sorted((one for one in attempts if one.served), key=lambda one: one.ended):
         until, asked = served.ended, max(served.began, since)
         failed = [one.began for one in attempts if one is not served and since <= one.began <= until
                   and (one.ended <= until and not one.served or until - one.began > threshold)]
         if since > 0:
-            if len(failed) < 3:
-                outages.append((asked, until))
-            elif asked - max(failed) <= threshold:
-                outages.append((min(asked, *failed), until))
-            else:
-                outages += [(min(failed), max(failed)), (asked, until)]
+            proven = [(max(begin, since), min(end, until)) for begin, end in disabled if begin < until and end > since]
+            proven.append((asked, until))
+            if len(failed) >= 3:
+                proven.append((min(failed), until if asked - max(failed) <= threshold else max(failed)))
+            outages += joined(proven)
         since = until
     return [(begin, end) for begin, end in outages if end - begin > threshold]
 
 
-def check_clients(report, lines):
+def check_clients(report, lines, text):
     service = {name: int(value) / 1e9 for name, value in report["service"].items()}
-    outages = outages_of(attempts_in(lines), service["threshold_ns"])
+    protocol, nodes = re.search(r'protocol: "(\w+)" nodes: (\d+)', text).groups()
+    disabled = disabled_periods(lines, int(nodes), protocol in ("raft", "multi_paxos", "zab"))
+    outages = outages_of(attempts_in(lines), disabled, service["threshold_ns"])
     unserved = sum(min(end, STORM) - min(begin, STORM) for begin, end in outages)
     assert abs(service["unserved_ns"] - unserved) < ROUNDING, outages
     longest = max((end - begin for begin, end in outages), default=0)
@@ -140,7 +175,9 @@ def check(program, seed, folder):
         report = json.loads(done.stdout)
         lines = [line.split(maxsplit=2) for line in (folder / "r.txt").read_text().splitlines()]
         lines = [(float(time.rstrip("s")), words) for _, time, words in lines]
-        return check_clients(report, lines) if kind == "clients" else check_spans(report, lines, kind == "tiers")
+        if kind == "clients":
+            return check_clients(report, lines, text)
+        return check_spans(report, lines, kind == "tiers")
     except AssertionError:
         print(f"seed {seed}:\n{text}{done.stdout[-3000:]}")
         raise

@@ -58,6 +58,18 @@ TEST_F(OverTcp, TheSenderGivesUpAfterFifteenRepetitions) {
   EXPECT_GT(due, TrueTime{13min});
 }
 
+TEST_F(OverTcp, TheTimeoutOfItsRequestEndsTheRepetitions) {
+  network.NextIsAwaited(1s);
+  const Fate fate = network.Send(kApplication, kBackend, TrueTime{}, chooser, effects);
+  const auto again = [&](TrueTime now) {
+    return network.Retransmit(kApplication, kBackend, fate.number, now, chooser, effects);
+  };
+  EXPECT_EQ(again(TrueTime{210ms}).step, Step::kWaits);
+  EXPECT_EQ(again(TrueTime{630ms}).step, Step::kGivenUp);  // the next one would be at 1.47 s
+  network.NextIsAwaited(100ms);
+  EXPECT_EQ(network.Send(kApplication, kBackend, TrueTime{}, chooser, effects).copies, 0U);
+}
+
 TEST_F(OverTcp, ACrashEndsTheRepetitions) {
   network.Mend(kApplication, kBackend);
   network.CloseConnections(kApplication);

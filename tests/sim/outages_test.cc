@@ -112,6 +112,26 @@ TEST_F(OutagesOfCallers, EachRefusedConnectionOfAnExporterIsAnAttempt) {
   EXPECT_EQ(At(30s).longest, 12s);
 }
 
+TEST_F(OutagesOfCallers, OneAttemptProvesTheWholePeriodOfADisabledCluster) {
+  outages.Disabled(true, TrueTime{2s});
+  outages.Disabled(false, TrueTime{4s});  // nobody has noticed it
+  outages.Disabled(true, TrueTime{5s});
+  Ask({6s});
+  outages.Disabled(false, TrueTime{13s});
+  Serve(36s, 36s + 10ms);
+  EXPECT_EQ(At(40s).unserved, 8s);
+  EXPECT_EQ(At(40s).longest_from, 5s);
+}
+
+TEST_F(OutagesOfCallers, OverlappingProofsCountOnce) {
+  Ask({1s, 2s});
+  outages.Disabled(true, TrueTime{2500ms});
+  Ask({3s});
+  outages.Disabled(false, TrueTime{6s});
+  Serve(20s, 20s + 10ms);
+  EXPECT_EQ(At(40s).unserved, 5s);
+}
+
 TEST_F(OutagesOfCallers, OnlyALostPacketExcusesATimeout) {
   Ask({1s});
   outages.TimedOut(kCaller, TrueTime{2s});

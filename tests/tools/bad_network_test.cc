@@ -15,11 +15,13 @@ using harness::NumbersOf;
 using harness::TextsOf;
 using testing::AllOf;
 using testing::ContainsRegex;
+using testing::Each;
 using testing::ElementsAre;
 using testing::Gt;
 using testing::HasSubstr;
 using testing::Lt;
 using testing::Not;
+using testing::SizeIs;
 
 constexpr std::int64_t kSecond = 1'000'000'000;
 
@@ -66,6 +68,33 @@ TEST_F(BadNetwork, LostPacketsAreNoOutage) {
         Exits(0, "compare s.txtpb --protocols raft,multi_paxos,zab,gossip,causal_broadcast --seeds 1..5 --format json");
     EXPECT_THAT(NumbersOf(json, "longest_outage_ns"), ElementsAre(0, 0, 0, 0, 0)) << load;
   }
+}
+
+TEST_F(BadNetwork, NoTimeoutOfClientsHidesThatAllNodesAreDown) {
+  Write("s.txtpb",
+        "cluster { protocol: 'raft' nodes: 3 network { loss: '0.1%' } } workload { clients: 3 timeout: '30s' } "
+        "faults { kind: 'crash' at: '5s' lasts: '20s' targets: 'all' }");
+  const std::string json = Exits(0, "compare s.txtpb --protocols raft,zab,gossip --seeds 1..2 --format json");
+  EXPECT_THAT(NumbersOf(json, "available_ppm"), AllOf(SizeIs(3), Each(AllOf(Gt(280'000), Lt(340'000)))));
+  Exits(1, "run s.txtpb --set expect.availability=95% --set 'faults[0].lasts=8s' --set workload.timeout=10s");
+}
+
+TEST_F(BadNetwork, TcpCarriesNoExportThroughAPartitionThatOutlastsItsTimeout) {
+  Write("s.txtpb",
+        "traces { generated { services: 3 every: '100ms' } exporter { like: 'sdk' } } expect { max_dropped: '0%' } "
+        "faults { kind: 'partition' at: '5s' lasts: '40s' targets: 'backend' params { key: 'outsiders' value: 'true' } "
+        "}");
+  for (const std::string settings : {"--set run.duration=60s", "--set run.duration=5m --set run.settle=200s"})
+    EXPECT_THAT(Exits(1, "run s.txtpb " + settings), HasSubstr("lost at application: gave_up"));
+  Exits(0, "run s.txtpb --set 'faults[0].lasts=3s'");
+}
+
+TEST_F(BadNetwork, AFollowerPassesAnExportOnOverTcp) {
+  Write("s.txtpb",
+        "cluster { protocol: 'raft' network { loss: '1%' } } expect { max_dropped: '0%' } "
+        "traces { generated { services: 3 every: '100ms' } exporter { like: 'sdk' } }");
+  for (const std::string protocol : {"raft", "multi_paxos"})
+    Exits(0, "run s.txtpb --seeds 1..20 --protocol " + protocol);
 }
 
 TEST_F(BadNetwork, AClusterThatNoPacketReachesIsNeverAvailable) {
@@ -223,7 +252,10 @@ TEST_F(BadNetwork, ANewDiskHidesNoLostSpan) {
       "faults { kind: 'wipe' at: '10s' lasts: '1s' targets: 'all' } "
       "faults { kind: 'add_member' at: '12s' lasts: '1s' targets: 'all' }";
   Write("s.txtpb", all_disks);
-  EXPECT_THAT(Exits(2, "run s.txtpb"), AllOf(HasSubstr("disks must be intact"), ContainsRegex("lost at cluster")));
+  EXPECT_THAT(Faultline("run s.txtpb").out,
+              AllOf(HasSubstr("inconclusive"), HasSubstr("disks must be intact"), ContainsRegex("lost at cluster")));
+  EXPECT_THAT(Faultline("fuzz s.txtpb --runs 3").out,
+              AllOf(ContainsRegex("excused +3 runs"), HasSubstr("cluster.disk.budget")));
 }
 
 // --- large clusters ---

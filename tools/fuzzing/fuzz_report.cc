@@ -283,6 +283,12 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  " + style.Bad("missed") + "      " + Grouped(results.missed) +
             " runs without the violation that their scenario expects\n";
   text += TotalsText(results.demands, repeat);
+  const std::uint64_t explained =
+      SumOf(results.demands, &TargetTotals::undecided) + SumOf(results.demands, &TargetTotals::untested);
+  if (results.inconclusive > explained) {
+    text += "  excused     " + Count(results.inconclusive - explained, "run") +
+            " need not make progress: faults left too few intact disks, or the scenario has a known gap\n";
+  }
   for (const auto& [reason, runs] : results.known_gaps)
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
   for (const auto& [reason, runs] : results.unsupported)

@@ -107,6 +107,8 @@ std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan) {
   if (totals.lost > 0 || totals.runs > 1 || totals.ended_at_first_loss > 0) {
     add("  lost        ", LossText(totals), "");
     if (totals.runs > 1) text += LossLines(totals.losses);
+    if (totals.losses.contains({"cluster", "disk_lost"}))
+      add(kIndent, "no protocol can keep a span if cluster.disk.budget lets faults destroy all its copies", "");
     if (totals.lost > 0) add(kIndent, LossLimitText(totals, plan), "");
   }
   if (totals.duplicated > 0)
