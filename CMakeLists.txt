@@ -172,6 +172,8 @@ file(GLOB EMBEDDED CONFIGURE_DEPENDS scenarios/*.txtpb scenarios/data/*/* scenar
 list(FILTER EMBEDDED EXCLUDE REGEX "/decoded.jsonl$")  # a readable copy of the .bin files
 list(SORT EMBEDDED)
 faultline_embed(${PROJECT_BINARY_DIR}/scenarios/embedded.cc scenarios EmbeddedFiles ${PROJECT_SOURCE_DIR}/scenarios ${EMBEDDED})
+faultline_embed(${PROJECT_BINARY_DIR}/scenarios/schema.cc scenarios::schema Files ${PROJECT_SOURCE_DIR}/scenarios
+  ${PROJECT_SOURCE_DIR}/scenarios/scenario.proto)
 include(scenarios/field_lists.cmake)
 faultline_field_lists(${PROJECT_BINARY_DIR}/scenarios/field_lists.h ${PROJECT_SOURCE_DIR}/scenarios/scenario.proto)
 file(GLOB_RECURSE SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
@@ -179,7 +181,8 @@ file(GLOB_RECURSE SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
 set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc
   ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce_tiers.cc)
 list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
-add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc)
+add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc
+  ${PROJECT_BINARY_DIR}/scenarios/schema.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_consistency faultline_scenario_proto)
 include(tools/cmake/yaml.cmake)
 include(tools/cmake/nghttp2.cmake)

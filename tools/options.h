@@ -157,6 +157,7 @@ struct CheckOptions {
 struct ListOptions {
   std::string what;
   OutputOptions output;
+  std::string path{};  // of a block, for the list of fields
 };
 
 struct DoctorOptions {

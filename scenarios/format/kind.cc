@@ -115,6 +115,9 @@ absl::Status InsteadOfScenario(const std::string& path) {
   if (kind == FileKind::kPacked) return SayUnpack(path, unpacks);
   if (kind == FileKind::kSeedFile)
     return Say(path, absl::StrCat("is a seed file; `", ProgramName(), " replay ", file, "` runs it again"));
+  if (const std::string start = ReadBeginning(path, kBeginning);
+      start.starts_with("\177ELF") || start.starts_with("#!/"))
+    return Say(path, absl::StrCat("is a program; `", ProgramName(), " fuzz -- ", file, "` searches it as a test"));
   if (kind == FileKind::kYaml && HasAny(core::ReadSavedText(ReadBeginning(path, kBeginning)),
                                         {"receivers:", "processors:", "exporters:", "apiVersion:", "mode:"})) {
     return Say(path, absl::StrCat("is YAML; `", ProgramName(), " import ", file,

@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "google/protobuf/descriptor.h"
-#include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "scenarios/format/field_guide.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/scenario.pb.h"
@@ -124,9 +124,9 @@ absl::Status SetValue(Message& message, const FieldDescriptor& field, const Step
   return Bad(absl::StrCat("name one field of it: ", field.name(), ".", field.message_type()->field(0)->name()));
 }
 
-// The names with which a path may begin in this message.
+// The names with which a path may begin in this message, beside those of its fields.
 std::vector<std::string> NamesIn(const Message& message) {
-  std::vector<std::string> names = FieldNames(*message.GetDescriptor());
+  std::vector<std::string> names;
   if (const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message)) {
     for (const auto& tier : scenario->traces().tiers()) names.push_back(Printable(tier.name()));
     for (const auto& program : scenario->cluster().programs()) names.push_back(NameOfProgram(program));
@@ -134,32 +134,30 @@ std::vector<std::string> NamesIn(const Message& message) {
   return names;
 }
 
-// Descends one step per call. `path` is the remaining path.
-absl::Status Descend(Message& message, std::string_view path, const std::string& value) {
+// Descends one step per call. `block` is the path of `message`, and `path` is the rest.
+absl::Status Descend(Message& message, const std::string& block, std::string_view path, const std::string& value) {
   const std::size_t dot = path.find('.');
   const absl::StatusOr<Step> step = ParseStep(path.substr(0, dot));
   if (!step.ok()) return step.status();
   const Descriptor& type = *message.GetDescriptor();
   const FieldDescriptor* field = type.FindFieldByName(step->name);
-  if (field == nullptr) {
-    return Bad(absl::StrCat(type.name(), " has no field \"", step->name, "\"",
-                            core::DidYouMean(step->name, NamesIn(message))));
-  }
+  if (field == nullptr) return Bad(UnknownFieldText(type, block, step->name, NamesIn(message)));
   if (dot == std::string_view::npos) return SetValue(message, *field, *step, value);
   const std::string_view rest = path.substr(dot + 1);
+  const std::string inner = block + step->name + ".";
   if (!IsMessage(*field)) return Bad(step->name + " has no fields of its own");
   if (!field->is_repeated()) {
     if (step->index) return Bad(step->name + " is not a list");
-    return Descend(*message.GetReflection()->MutableMessage(&message, field), rest, value);
+    return Descend(*message.GetReflection()->MutableMessage(&message, field), inner, rest, value);
   }
   if (step->index) {
     const absl::StatusOr<Message*> element = Element(message, *field, *step->index);
     if (!element.ok()) return element.status();
-    return Descend(**element, rest, value);
+    return Descend(**element, inner, rest, value);
   }
   if (KeyField(*field->message_type()) == nullptr)
     return Bad(step->name + " is a list: say which, " + step->name + "[0]");
-  return Descend(ByKey(message, *field, std::string(rest)), "value", value);
+  return Descend(ByKey(message, *field, std::string(rest)), inner, "value", value);
 }
 
 // A path may begin with the name of a tier or program: "gateway.nodes" is "traces.tiers[1].nodes".
@@ -191,7 +189,7 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
   const std::string value(assignment.substr(equals + 1));
   if (path.ends_with("].text") ? !IsFileText(value) : Printable(value) != value)
     return Bad(option + ": want UTF-8 text without control characters");
-  const absl::Status done = Descend(message, path, value);
+  const absl::Status done = Descend(message, "", path, value);
   if (!done.ok()) return Bad(option + ": " + Printable(std::string(done.message())));
   // Without spans, a limit on them would be an error.
   auto* scenario = dynamic_cast<faultline::scenarios::Scenario*>(&message);

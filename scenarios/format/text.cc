@@ -16,6 +16,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "scenarios/format/field_guide.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/tokens.h"
 
@@ -164,8 +165,7 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
 const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std::string& prefix, const Token& name) {
   const Descriptor& type = *message.GetDescriptor();
   const std::vector<std::string> known = FieldNames(type);
-  Mistake(name, std::string(name.text),
-          absl::StrCat(type.name(), " has no such field", core::DidYouMean(name.text, known)));
+  Mistake(name, std::string(name.text), UnknownFieldText(type, prefix, name.text));
   const std::string nearest(core::Nearest(name.text, known));
   const FieldDescriptor* field = nearest.empty() ? nullptr : type.FindFieldByName(nearest);
   if (field == nullptr || (!field->is_repeated() && locations_.where.contains(prefix + nearest))) return nullptr;
@@ -226,7 +226,7 @@ bool HasUnknownEscape(std::string_view text) {
 void TextReader::ReadText(Message& message, const FieldDescriptor& field, const std::string& path, const Token& at) {
   std::string value;
   if (tokens_.next().kind == Token::Kind::kWord) {
-    value = BareText();
+    value = WithUnitOf(field, BareText());
     Mistake(at, path, absl::StrCat("want text in quotes: ", field.name(), ": ", Quote(value)));
   } else if (tokens_.next().kind != Token::Kind::kText) {
     Mistake(at, path, "want text in quotes, got " + Got(tokens_.next()));

@@ -10,9 +10,10 @@
 #include "CLI/CLI.hpp"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "protocols/core/nearest.h"
 #include "scenarios/embedded.h"
+#include "scenarios/format/field_guide.h"
 #include "scenarios/format/kind.h"
+#include "scenarios/format/meaning.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 #include "tools/commands/command.h"
@@ -141,7 +142,7 @@ OptionPage PageOf(const CLI::Option& option) {
   const std::string& name = page.names.front();
   if (name.ends_with("SCENARIO") || name == "--determinism") page.offered = ShippedScenarios();
   if (name == "WHAT") {
-    page.offered = {"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies"};
+    page.offered = {"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies", "fields"};
   }
   return page;
 }
@@ -171,14 +172,52 @@ int Complain(const std::string& problem, const std::string& command) {
   return kCouldNotRun;
 }
 
-// The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest option.
-std::string Unknown(const CLI::App& command, const std::string& word) {
-  std::vector<std::string> known;
+std::vector<scenarios::Described> OptionsOf(const CLI::App& command) {
+  std::vector<scenarios::Described> options;
   for (const CLI::Option* option : command.get_options()) {
-    for (const std::string& name : option->get_lnames()) known.push_back("--" + name);
+    if (option->get_group().empty()) continue;
+    for (const std::string& name : option->get_lnames()) options.push_back({"--" + name, option->get_description()});
   }
+  return options;
+}
+
+// "; --seed is an option of `faultline run` and ...", or nothing.
+std::string OtherCommandsWith(const CLI::App& root, const std::string& option) {
+  constexpr std::size_t kMostNamed = 2;
+  std::vector<std::string> commands;
+  for (const CLI::App* command : root.get_subcommands({})) {
+    const bool has_it = std::ranges::count(OptionsOf(*command), option, &scenarios::Described::name) > 0;
+    if (has_it && commands.size() < kMostNamed)
+      commands.push_back("`" + ProgramName() + " " + command->get_name() + " " + option + "`");
+  }
+  return commands.empty() ? "" : "\n  other commands have it: " + absl::StrJoin(commands, ", ");
+}
+
+// "--nodes" may stand for a field of the scenario.
+std::string AsSetting(const std::string& option) {
+  constexpr std::size_t kMostOffered = 2;
+  constexpr int kPerLevel = 8;
+  std::vector<scenarios::Described> fields;
+  for (const scenarios::FieldEntry& entry : scenarios::AllFields()) {
+    const auto depth = static_cast<int>(std::ranges::count(entry.path, '.'));
+    const bool can_be_set = entry.field->message_type() == nullptr && !entry.path.starts_with("faults.");
+    fields.push_back({can_be_set ? std::string(entry.field->name()) : "", "", entry.path, -kPerLevel * depth});
+  }
+  std::vector<std::string> offers;
+  for (const std::size_t place : scenarios::ClosestInMeaning(option, fields, kMostOffered))
+    offers.push_back("--set " + fields[place].context + "=...");
+  return offers.empty() ? "" : "\n  to change the scenario: " + absl::StrJoin(offers, " or ");
+}
+
+// The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest options.
+std::string Unknown(const CLI::App& root, const CLI::App& command, const std::string& word) {
+  const std::vector<scenarios::Described> known = OptionsOf(command);
   const std::string typed = word.substr(0, word.find('='));
-  return "unknown argument \"" + scenarios::Printable(word) + "\"" + core::DidYouMean(typed, known);
+  std::string text = "unknown argument \"" + scenarios::Printable(word) + "\"";
+  if (!typed.starts_with("-")) return text;
+  const bool takes_sets = std::ranges::count(known, "--set", &scenarios::Described::name) > 0;
+  return text + scenarios::DidYouMeanOneOf(typed, known) + OtherCommandsWith(root, typed) +
+         (takes_sets ? AsSetting(typed) : "");
 }
 
 int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {
@@ -188,20 +227,21 @@ int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {
   const std::vector<std::string> extras = root.remaining(true);
   // A misspelt option's argument looks like one more positional: blame the option.
   for (const std::string& extra : extras) {
-    if (extra.starts_with("-")) return Complain(Unknown(command, extra), name);
+    if (extra.starts_with("-")) return Complain(Unknown(root, command, extra), name);
   }
-  if (!extras.empty()) return Complain(Unknown(command, extras.front()), name);
+  if (!extras.empty()) return Complain(Unknown(root, command, extras.front()), name);
   return Complain(scenarios::Printable(error.what()), name);
 }
 
 // The first word must be a command: CLI11 would only say that one is missing.
 std::optional<std::string> UnknownCommand(const CLI::App& root, int argc, char** argv) {
   if (argc < 2 || argv[1][0] == '-') return std::nullopt;
-  std::vector<std::string> names;
-  for (const CLI::App* command : root.get_subcommands({})) names.push_back(command->get_name());
+  std::vector<scenarios::Described> commands;
+  for (const CLI::App* command : root.get_subcommands({}))
+    commands.push_back({command->get_name(), command->get_description()});
   const std::string word = argv[1];
-  if (std::find(names.begin(), names.end(), word) != names.end()) return std::nullopt;
-  return "unknown command \"" + scenarios::Printable(word) + "\"" + core::DidYouMean(word, names);
+  if (std::ranges::count(commands, word, &scenarios::Described::name) > 0) return std::nullopt;
+  return "unknown command \"" + scenarios::Printable(word) + "\"" + scenarios::DidYouMeanOneOf(word, commands);
 }
 
 // "--" may also stand before a scenario, as before any other argument.

@@ -6,11 +6,13 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "invariants/consistency/check.h"
-#include "protocols/core/nearest.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/embedded.h"
+#include "scenarios/format/field_guide.h"
 #include "scenarios/format/load.h"
+#include "scenarios/format/meaning.h"
 #include "scenarios/format/program_trust.h"
+#include "sim/fault.h"
 #include "sim/targets.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/registries.h"
@@ -21,6 +23,15 @@
 namespace tools {
 namespace {
 
+constexpr std::string_view kListOfLists =
+    "scenarios      the shipped scenarios; `list NAME` prints one to start from\n"
+    "fields         the fields of a scenario; `list fields cluster.clock` shows one block\n"
+    "protocols      what a cluster can run; `list NAME` shows the settings of one\n"
+    "faults         the kinds of faults; `list NAME` shows the parameters of one\n"
+    "targets        the nodes that a fault can aim at\n"
+    "invariants     what a run checks\n"
+    "models         the data types of client histories\n"
+    "consistencies  the guarantees that `check` knows\n";
 constexpr std::array kLists{"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies"};
 
 // One entry of a list, with its description.
@@ -126,6 +137,35 @@ absl::StatusOr<std::vector<Item>> Items(const std::string& what) {
   return ScenarioItems();
 }
 
+// The words or the range that a parameter of a fault allows, as a further line.
+std::string AllowedValues(const Item& item, const Parameter& parameter, const std::string& indent) {
+  const auto kind = std::ranges::find(sim::FaultKinds(), item.name, &sim::FaultKind::name);
+  if (kind == sim::FaultKinds().end()) return "";
+  for (const sim::FaultParameter& own : (*kind)->parameters) {
+    if (own.name == parameter.name && !own.limits.empty())
+      return indent + "allowed: " + absl::StrReplaceAll(std::string(own.limits), {{"|", ", "}}) + "\n";
+  }
+  return "";
+}
+
+std::string ParametersText(const Item& item, const std::string& indent) {
+  if (item.parameters.empty()) return "";
+  const Parameter heading{"parameter", "default", "meaning"};
+  std::size_t of_name = heading.name.size(), of_default = heading.fallback.size();
+  for (const Parameter& parameter : item.parameters) {
+    of_name = std::max(of_name, parameter.name.size());
+    of_default = std::max(of_default, parameter.fallback.size());
+  }
+  const auto row = [&](const Parameter& one) {
+    return indent + one.name + std::string(of_name + 2 - one.name.size(), ' ') + one.fallback +
+           std::string(of_default + 2 - one.fallback.size(), ' ') + one.help + "\n";
+  };
+  std::string text = row(heading);
+  for (const Parameter& parameter : item.parameters)
+    text += row(parameter) + AllowedValues(item, parameter, indent + std::string(of_name + of_default + 4, ' '));
+  return text;
+}
+
 std::string TextOf(const std::vector<Item>& items, bool verbose) {
   std::size_t width = 0;
   for (const Item& item : items) width = std::max(width, item.name.size());
@@ -136,8 +176,7 @@ std::string TextOf(const std::vector<Item>& items, bool verbose) {
     if (!more.empty() && more != item.name) text += "  (" + more + ")";
     text += "\n";
     if (!verbose) continue;
-    for (const Parameter& p : item.parameters)
-      text += std::string(width + 2, ' ') + p.name + "  " + p.fallback + "  " + p.help + "\n";
+    text += ParametersText(item, std::string(width + 2, ' '));
     for (const auto& [what, words] : item.words)
       if (!words.empty())
         text += std::string(width + 2, ' ') + absl::StrReplaceAll(what, {{"_", " "}}) + ": " +
@@ -213,27 +252,46 @@ void NoteFilesOf(const std::string& scenario) {
   }
 }
 
+int ListFields(const ListOptions& options) {
+  const absl::StatusOr<std::vector<scenarios::FieldEntry>> fields = scenarios::FieldsAt(options.path);
+  if (!fields.ok()) return PrintErrors(fields.status());
+  std::vector<Item> items;
+  for (const scenarios::FieldEntry& entry : *fields)
+    items.push_back({entry.path, entry.description, {}, entry.is_example ? "example" : "default", entry.value});
+  Print(options.output.json ? JsonOf("fields", items) : scenarios::FieldListing(*fields));
+  return kAsExpected;
+}
+
 // Describes the entry with this name, from the first list that has one.
 int ListOneEntry(const ListOptions& options) {
-  std::vector<std::string> known(kLists.begin(), kLists.end());
+  std::vector<scenarios::Described> known{{"fields"}};
   for (const char* list : kLists) {
+    known.push_back({list});
     const absl::StatusOr<std::vector<Item>> items = Items(list);
     if (!items.ok()) return PrintErrors(items.status());
     for (const Item& item : *items) {
-      known.push_back(item.name);
+      known.push_back({item.name, item.summary});
       if (item.name != options.what) continue;
       Print(options.output.json ? JsonOf(list, {item}) : TextOf({item}, true));
       return kAsExpected;
     }
   }
+  if (scenarios::FieldsAt(options.what).ok()) return ListFields({"fields", options.output, options.what});
   return PrintErrors(absl::InvalidArgumentError(
-      "WHAT: want " + absl::StrJoin(kLists, ", ") + ", or a name from one of these lists, got \"" +
-      scenarios::Printable(options.what) + "\"" + core::DidYouMean(options.what, known)));
+      "WHAT: want " + absl::StrJoin(kLists, ", ") + ", fields, or a name from one of these lists, got \"" +
+      scenarios::Printable(options.what) + "\"" + scenarios::DidYouMeanOneOf(options.what, known)));
 }
 
 }  // namespace
 
 int ListCommand(const ListOptions& options) {
+  if (options.what.empty() && options.output.json) return PrintErrors(absl::InvalidArgumentError("WHAT is required"));
+  if (options.what.empty()) {
+    Print(std::string(kListOfLists));
+    return kAsExpected;
+  }
+  if (options.what == "fields") return ListFields(options);
+  if (!options.path.empty()) return PrintErrors(absl::InvalidArgumentError("PATH: only `list fields` takes one"));
   if (const auto text = scenarios::ShippedText(options.what)) {
     Print(*text);
     NoteFilesOf(*text);
@@ -255,15 +313,16 @@ namespace {
 
 void DescribeList(Command& command) {
   ListOptions& options = command.Runs(&ListCommand);
-  command
-      .Add("WHAT", options.what,
-           "protocols, faults, targets (of faults), invariants, scenarios, models or consistencies; or a name\n"
-           "from these lists, to describe it. A SCENARIO or SCENARIO:VARIANT is printed as a template for your own")
-      .Required();
+  command.Add(
+      "WHAT", options.what,
+      "protocols, faults, targets (of faults), invariants, scenarios, fields, models or consistencies; or a name\n"
+      "from these lists, to describe it. A SCENARIO or SCENARIO:VARIANT is printed as a template for your own");
+  command.Add("PATH", options.path, "with fields: only this block, such as cluster.clock");
   command.AddOutput(options.output, "also list the parameters, facts and messages of each item");
   command.SetFooter(
       "Examples:\n"
       "  faultline list raft\n"
+      "  faultline list fields faults\n"
       "  faultline list always_available >mine.txtpb");
 }
 REGISTER_COMMAND(120, "list", "List protocols, faults, invariants, scenarios and more", DescribeList);

@@ -41,6 +41,8 @@ absl::StatusOr<Experiment> PrepareOn(const std::string& protocol, const std::str
                                      const std::vector<std::string>& sets, const std::string& traces) {
   if (protocol.empty()) {
     absl::StatusOr<scenarios::LoadedScenario> loaded = Load(scenario, sets, traces);
+    if (absl::IsNotFound(loaded.status()) && Catalog().contains(scenario))
+      return absl::NotFoundError(scenario + " is a protocol, not a scenario: write --protocol " + scenario);
     return loaded.ok() ? Prepare(*std::move(loaded), traces) : loaded.status();
   }
   std::vector<std::string> all = sets;

@@ -9,9 +9,10 @@
 #include "absl/strings/str_join.h"
 #include "invariants/consistency/check.h"
 #include "invariants/workloads/workload.h"
-#include "protocols/core/nearest.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
+#include "scenarios/format/meaning.h"
+#include "scenarios/program_name.h"
 #include "sim/fault.h"
 #include "sim/programs/plan.h"
 #include "sim/targets.h"
@@ -23,6 +24,14 @@ namespace {
 
 constexpr std::size_t kMostProblems = 100;
 
+template <class Entry>
+std::vector<scenarios::Described> DescribedBy(const std::vector<Entry>& entries, std::string Entry::*description) {
+  std::vector<scenarios::Described> described;
+  described.reserve(entries.size());
+  for (const Entry& entry : entries) described.push_back({entry.name, entry.*description});
+  return described;
+}
+
 // Collects errors: unknown names, each with the closest known name, and invalid values.
 class NameCheck {
  public:
@@ -33,11 +42,20 @@ class NameCheck {
     for (const std::string& candidate : known) {
       if (candidate == name) return;
     }
-    const std::string nearest = core::DidYouMean(name, known);
-    const bool few = known.size() <= 12;
-    const std::string choice = !nearest.empty()        ? nearest
-                               : few && !known.empty() ? "; want one of " + absl::StrJoin(known, ", ")
-                                                       : "";
+    std::vector<scenarios::Described> candidates;
+    candidates.reserve(known.size());
+    for (const std::string& candidate : known) candidates.push_back({candidate});
+    Refuse(path, what, name, candidates);
+  }
+  void Refuse(const std::string& path, const std::string& what, const std::string& name,
+              const std::vector<scenarios::Described>& known) {
+    constexpr std::size_t kMostListed = 24;
+    std::string choice = scenarios::DidYouMeanOneOf(name, known);
+    if (choice.empty() && !known.empty() && known.size() <= kMostListed) {
+      choice = "; want one of " + absl::StrJoin(Names(known), ", ");
+    } else if (choice.empty() && (what == "fault" || what == "invariant")) {
+      choice = "; see `" + scenarios::ProgramName() + " list " + what + "s`";
+    }
     Add(path, absl::NotFoundError("no " + what + " \"" + name + "\"" + choice));
   }
   void Add(const std::string& path, const absl::Status& status) {
@@ -76,7 +94,8 @@ void CheckParameters(NameCheck& check, const std::string& path, const std::strin
                      const std::vector<core::Parameter>& given, const std::vector<Parameter>& known) {
   for (const core::Parameter& parameter : given) {
     if (std::ranges::find(known, parameter.key, &Parameter::name) != known.end()) continue;
-    check.Check(absl::StrCat(path, ".", parameter.key), "parameter of " + owner, parameter.key, Names(known));
+    check.Refuse(absl::StrCat(path, ".", parameter.key), "parameter of " + owner, parameter.key,
+                 DescribedBy(known, &Parameter::help));
   }
 }
 
@@ -225,7 +244,7 @@ void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults
     const std::size_t before = check.problems();
     const auto entry = std::ranges::find(known, faults[i].kind, &FaultEntry::name);
     if (entry == known.end()) {
-      check.Check(path + ".kind", "fault", faults[i].kind, Names(known));
+      check.Refuse(path + ".kind", "fault", faults[i].kind, DescribedBy(known, &FaultEntry::summary));
       continue;
     }
     CheckParameters(check, path + ".params", entry->name, faults[i].params, entry->parameters);

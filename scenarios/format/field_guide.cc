@@ -1,0 +1,272 @@
+#include "scenarios/format/field_guide.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <map>
+#include <set>
+#include <span>
+
+#include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "protocols/core/nearest.h"
+#include "scenarios/embedded.h"
+#include "scenarios/format/meaning.h"
+#include "scenarios/format/text.h"
+#include "scenarios/scenario.pb.h"
+#include "sim/fault.h"
+
+namespace scenarios::schema {
+std::span<const EmbeddedFile> Files();  // generated
+}  // namespace scenarios::schema
+
+namespace scenarios {
+namespace field_guide {
+namespace {
+
+using google::protobuf::Descriptor;
+using google::protobuf::FieldDescriptor;
+
+// By the field's full name. A comment begins on the field's line, and goes on in lines that are indented far.
+std::map<std::string, std::string> ReadComments() {
+  constexpr std::size_t kDeepestMessage = 8;  // columns
+  std::map<std::string, std::string> comments;
+  std::vector<std::string> messages{"faultline.scenarios"};
+  std::string* last = nullptr;
+  for (const absl::string_view whole : absl::StrSplit(std::string(schema::Files().front().bytes), '\n')) {
+    const std::string line(whole);
+    const std::size_t slashes = line.find("// ");
+    const std::string comment = slashes == std::string::npos ? "" : line.substr(slashes + 3);
+    const std::vector<std::string> words = absl::StrSplit(line.substr(0, slashes), ' ', absl::SkipEmpty());
+    const auto equals = std::ranges::find(words, "=");
+    if (words.empty()) {
+      if (last != nullptr && !comment.empty() && slashes > kDeepestMessage) absl::StrAppend(last, " ", comment);
+    } else if (words.front() == "message") {
+      messages.push_back(messages.back() + "." + words[1]);
+    } else if (words.front() == "}") {
+      messages.pop_back();
+    } else if (equals != words.end() && equals != words.begin()) {
+      last = &(comments[messages.back() + "." + *(equals - 1)] = comment);
+    }
+  }
+  return comments;
+}
+
+// The length of the value with which a comment begins: a text, a block, a number or a flag. 0: there is none.
+std::size_t LengthOfValue(std::string_view comment) {
+  int depth = 0;
+  bool is_quoted = false;
+  std::size_t end = 0;
+  for (; end < comment.size() && (is_quoted || depth > 0 || (comment[end] != ':' && comment[end] != ' ')); ++end) {
+    if (comment[end] == '"') is_quoted = !is_quoted;
+    if (!is_quoted) depth += comment[end] == '{' ? 1 : comment[end] == '}' ? -1 : 0;
+  }
+  const std::string_view value = comment.substr(0, end);
+  const bool is_value = !value.empty() && (value.front() == '"' || value.front() == '{' ||
+                                           absl::ascii_isdigit(value.front()) || value == "true" || value == "false");
+  return is_value && (end == comment.size() || comment[end] == ':') ? end : 0;
+}
+
+FieldEntry EntryOf(const FieldDescriptor& field, const std::string& path) {
+  static const std::map<std::string, std::string> comments = ReadComments();
+  constexpr std::string_view kExample = "e.g. ";
+  std::string_view comment = comments.at(std::string(field.full_name()));
+  FieldEntry entry{.path = path, .field = &field, .is_example = comment.starts_with(kExample)};
+  if (entry.is_example) comment.remove_prefix(kExample.size());
+  const std::size_t length = LengthOfValue(comment);
+  entry.value = comment.substr(0, length);
+  entry.description = comment.substr(length == 0 ? 0 : std::min(length + 2, comment.size()));
+  return entry;
+}
+
+// `around` has the types of the enclosing blocks. A list of keys and values is one field.
+void AddFields(const Descriptor& type, const std::string& prefix, std::set<const Descriptor*> around,
+               std::vector<FieldEntry>& entries) {
+  if (!around.insert(&type).second || &type == faultline::scenarios::Parameter::descriptor()) return;
+  for (int place = 0; place < type.field_count(); ++place) {
+    const FieldDescriptor& field = *type.field(place);
+    const std::string path = absl::StrCat(prefix, field.name());
+    entries.push_back(EntryOf(field, path));
+    if (field.message_type() != nullptr) AddFields(*field.message_type(), path + ".", around, entries);
+  }
+}
+
+// "scenario.faults[2]." becomes "faults".
+std::string PlainPath(std::string_view path) {
+  constexpr std::string_view kInSeedFile = "scenario.";
+  if (path.starts_with(kInSeedFile)) path.remove_prefix(kInSeedFile.size());
+  std::string plain;
+  bool is_index = false;
+  for (const char letter : path) {
+    if (!is_index && letter != '[') plain += letter;
+    is_index = letter == '[' || (is_index && letter != ']');
+  }
+  return plain.ends_with('.') ? plain.substr(0, plain.size() - 1) : plain;
+}
+
+std::string BlockOf(const std::string& path) {
+  const std::size_t dot = path.rfind('.');
+  return dot == std::string::npos ? "" : path.substr(0, dot);
+}
+
+std::size_t DepthOf(const std::string& path) { return static_cast<std::size_t>(std::ranges::count(path, '.')); }
+
+// The code, and its comment in as many lines as it needs.
+std::string Commented(const std::string& code, const std::string& comment) {
+  constexpr std::size_t kColumn = 38, kWidth = 120, kLeastRoom = 30;
+  if (comment.empty()) return code + "\n";
+  std::string text, line = code;
+  if (line.size() + kLeastRoom > kWidth) text = std::exchange(line, "") + "\n";
+  line.append(std::max(kColumn, line.size() + 2) - line.size(), ' ').append("#");
+  for (const absl::string_view word : absl::StrSplit(comment, ' ')) {
+    if (line.size() + 1 + word.size() > kWidth) text += std::exchange(line, std::string(kColumn, ' ') + "#") + "\n";
+    absl::StrAppend(&line, " ", word);
+  }
+  return text + line + "\n";
+}
+
+struct Offers {
+  std::vector<Described> candidates;
+  std::vector<std::string> texts;  // as the user would type each
+
+  void Add(Described candidate, std::string text) {
+    if (std::ranges::count(texts, text) > 0) return;
+    candidates.push_back(std::move(candidate));
+    texts.push_back(std::move(text));
+  }
+};
+
+// The fields of the block count most, then those below it, and shallow ones more than deep ones.
+Offers OffersIn(const std::string& block, std::string_view guess) {
+  constexpr int kOwn = 35, kBelow = 10, kPerLevel = 8;
+  Offers offers;
+  std::set<const FieldDescriptor*> offered;
+  for (const FieldEntry& entry : AllFields()) {
+    const std::string name(entry.field->name()), around = BlockOf(entry.path);
+    const bool is_own = around == block, is_below = entry.path.starts_with(block + ".");
+    if (!offered.insert(entry.field).second && !is_own && !is_below) continue;
+    const int bonus = is_own ? kOwn : (is_below ? kBelow : 0) - kPerLevel * static_cast<int>(DepthOf(entry.path));
+    offers.Add({name, entry.description, around, bonus}, is_own ? "\"" + name + "\"" : entry.path);
+  }
+  for (const sim::FaultKind* kind : sim::FaultKinds()) {
+    const std::string name(kind->name);
+    offers.Add({name, "", "fault", block == "faults" ? 0 : -kPerLevel}, "faults { kind: \"" + name + "\" }");
+    if (block != "faults") continue;
+    for (const sim::FaultParameter& parameter : kind->parameters) {
+      const std::string key(parameter.name);
+      offers.Add({key, "", "", key == guess ? 2 * kOwn : kOwn - kPerLevel},
+                 "params { key: \"" + key + "\" value: ... }");
+    }
+  }
+  return offers;
+}
+
+std::string MeantIn(const std::string& block, std::string_view name, const std::vector<std::string>& names) {
+  constexpr std::size_t kMostOffered = 3, kTypo = 2;
+  const Offers offers = OffersIn(block, name);
+  const std::vector<std::size_t> places = ClosestInMeaning(name, offers.candidates, kMostOffered);
+  const std::string_view nearest = core::Nearest(name, names);
+  const bool exists = std::ranges::count(offers.candidates, name, &Described::name) > 0;
+  const bool is_typo =
+      !nearest.empty() && !exists && core::EditDistance(name, nearest) <= std::min(kTypo, name.size() / 3);
+  if (is_typo || places.empty()) return core::DidYouMean(name, names);
+  std::string text;
+  for (const std::size_t place : places) text += (text.empty() ? "" : " or ") + offers.texts[place];
+  return "; did you mean " + text + "?";
+}
+
+}  // namespace
+}  // namespace field_guide
+
+const std::vector<FieldEntry>& AllFields() {
+  static const std::vector<FieldEntry> entries = [] {
+    std::vector<FieldEntry> all;
+    field_guide::AddFields(*faultline::scenarios::Scenario::descriptor(), "", {}, all);
+    return all;
+  }();
+  return entries;
+}
+
+absl::StatusOr<std::vector<FieldEntry>> FieldsAt(std::string_view path) {
+  const std::string plain = field_guide::PlainPath(path);
+  std::vector<FieldEntry> entries;
+  const google::protobuf::Descriptor* type = faultline::scenarios::Scenario::descriptor();
+  std::string block;  // the longest known beginning of the path
+  for (const FieldEntry& entry : AllFields()) {
+    if (plain.empty() || entry.path == plain || entry.path.starts_with(plain + ".")) entries.push_back(entry);
+    if (!plain.starts_with(entry.path + ".") || entry.field->message_type() == nullptr) continue;
+    block = entry.path + ".";
+    type = entry.field->message_type();
+  }
+  if (!entries.empty()) return entries;
+  const std::string rest = plain.substr(block.size());
+  return absl::InvalidArgumentError(Printable(UnknownFieldText(*type, block, rest.substr(0, rest.find('.')))));
+}
+
+std::string FieldListing(const std::vector<FieldEntry>& fields) {
+  using field_guide::DepthOf;
+  std::string text, skipped;
+  std::map<const google::protobuf::Descriptor*, std::string> shown;
+  std::size_t open = 0;
+  const auto close_to = [&](std::size_t depth) {
+    while (open > depth) text += std::string(2 * --open, ' ') + "}\n";
+  };
+  for (std::size_t place = 0; place < fields.size(); ++place) {
+    const FieldEntry& entry = fields[place];
+    if (!skipped.empty() && entry.path.starts_with(skipped)) continue;
+    const std::size_t depth = DepthOf(entry.path) - DepthOf(fields.front().path);
+    close_to(depth);
+    if (depth == 0 && place > 0) text += "\n";
+    const std::string indent(2 * depth, ' '), name(entry.field->name());
+    const google::protobuf::Descriptor* const type = entry.field->message_type();
+    const bool has_fields = place + 1 < fields.size() && fields[place + 1].path.starts_with(entry.path + ".");
+    if (has_fields && shown.emplace(type, entry.path).second) {
+      text += field_guide::Commented(indent + name + " {", (entry.is_example ? "optional: " : "") + entry.description);
+      ++open;
+      continue;
+    }
+    skipped = entry.path + ".";
+    const std::string value = entry.value.empty() ? "{}" : entry.value;
+    const std::string like = shown.contains(type) ? "; its fields are those of " + shown[type] : "";
+    text += field_guide::Commented(
+        absl::StrCat(indent, entry.is_example ? "# " : "", name, type != nullptr ? " " : ": ", value),
+        entry.description + like);
+  }
+  close_to(0);
+  return text;
+}
+
+std::string UnknownFieldText(const google::protobuf::Descriptor& type, std::string_view block, std::string_view name,
+                             const std::vector<std::string>& others) {
+  const std::string plain = field_guide::PlainPath(block);
+  const bool is_top = &type == faultline::scenarios::Scenario::descriptor();
+  const bool is_of_scenario = is_top || std::ranges::any_of(AllFields(), [&](const FieldEntry& entry) {
+                                return entry.path == plain && entry.field->message_type() == &type;
+                              });
+  std::vector<std::string> names = FieldNames(type);
+  const std::string owner = is_top ? "the scenario" : plain.empty() ? "the file" : plain;
+  const std::string fields = absl::StrJoin(names, ", ");
+  names.insert(names.end(), others.begin(), others.end());
+  const std::string meant = is_of_scenario ? field_guide::MeantIn(plain, name, names) : core::DidYouMean(name, names);
+  const char* const of_protocol = plain == "cluster" ? "; a protocol's setting is config { key: ... value: ... }" : "";
+  return absl::StrCat(owner, " has no field \"", std::string(name), "\"", meant.empty() ? "." : meant,
+                      " Its fields are ", fields, of_protocol);
+}
+
+std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number) {
+  const auto entry = std::ranges::find(AllFields(), &field, &FieldEntry::field);
+  double value = 0;
+  const bool is_number =
+      number.find_first_not_of("0123456789.") == std::string::npos && absl::SimpleAtod(number, &value);
+  if (entry == AllFields().end() || !is_number || entry->value.size() < 2 || !absl::ascii_isdigit(entry->value[1]))
+    return number;
+  const std::size_t end = entry->value.size() - 1;  // of the text in its quotes
+  const std::size_t begin = entry->value.find_last_of("0123456789") + 1;
+  const std::string unit = entry->value.substr(begin, end - begin);
+  constexpr double kPercent = 100;
+  return unit == "%" && value < 1 ? absl::StrCat(value * kPercent, "%") : number + unit;
+}
+
+}  // namespace scenarios

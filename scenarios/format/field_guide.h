@@ -1,0 +1,39 @@
+// Field guide: the fields of a scenario with their defaults, for `list fields`, the manual, and errors about fields.
+//
+// The comments of scenario.proto are the only source. The program has a copy of that file.
+#pragma once
+
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "google/protobuf/descriptor.h"
+
+namespace scenarios {
+
+struct FieldEntry {
+  std::string path;  // "cluster.clock.offset"
+  const google::protobuf::FieldDescriptor* field = nullptr;
+  std::string value{};      // the default or an example, as it is typed: "\"0s\""; empty for most blocks
+  bool is_example = false;  // the field is unset by default
+  std::string description{};
+};
+
+// Every path, each block before its fields. A block that contains its own type is not entered again.
+const std::vector<FieldEntry>& AllFields();
+
+// The field at `path` and those below it; all fields if `path` is empty. Indexes in the path are ignored.
+absl::StatusOr<std::vector<FieldEntry>> FieldsAt(std::string_view path);
+// The fields as a scenario with comments. A type of block is spelled out once.
+std::string FieldListing(const std::vector<FieldEntry>& fields);
+
+// The problem of a field that the block at `block` lacks: what was probably meant, and the fields that it has.
+// `others` are further names that are valid there.
+std::string UnknownFieldText(const google::protobuf::Descriptor& type, std::string_view block, std::string_view name,
+                             const std::vector<std::string>& others = {});
+
+// How to write a bare number for this field of text: "1%" for 0.01. It is the number itself if no unit is known.
+std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number);
+
+}  // namespace scenarios

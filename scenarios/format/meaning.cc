@@ -1,0 +1,184 @@
+#include "scenarios/format/meaning.h"
+
+#include <algorithm>
+#include <array>
+#include <map>
+#include <set>
+#include <utility>
+
+#include "absl/strings/ascii.h"
+#include "protocols/core/nearest.h"
+
+namespace scenarios {
+namespace meaning {
+namespace {
+
+// Each line has words that engineers use for the same thing. It knows nothing of fields, kinds or options.
+constexpr auto kSynonyms = std::to_array<std::string_view>({
+    "crash kill die death fail failure restart reboot down terminate sigkill power outage",
+    "shutdown stop drain graceful sigterm",
+    "pause freeze suspend sigstop gc hang stall",
+    "partition split isolate isolation netsplit disconnect cut brain blackhole",
+    "loss lose lost drop dropped discard",
+    "packet message msg network net link",
+    "latency delay lag rtt slow ping",
+    "duplicate duplication dup copy",
+    "reorder reordering shuffle",
+    "corrupt corruption flip bitflip rot damage",
+    "bandwidth throughput throttle bitrate",
+    "offset skew step jump shift",
+    "clock time ntp",
+    "disk storage volume fs io",
+    "sync fsync flush",
+    "wipe erase empty amnesia",
+    "duration length lasts long time for until",
+    "every interval period frequency rate repeat periodic",
+    "at start begin after",
+    "when trigger on condition event",
+    "kind type action class",
+    "protocol algorithm consensus algo",
+    "node replica server member host instance peer collector size machine",
+    "target victim node who affected",
+    "chance probability share rate percent percentage ratio fraction likelihood prob",
+    "client user concurrency caller worker",
+    "workload load traffic",
+    "request operation op",
+    "fault failure nemesis chaos injection error",
+    "expect assert assertion check invariant property require verify",
+    "holds invariant check property",
+    "config setting configuration option parameter param arg argument",
+    "summary description name title comment",
+    "max most limit maximum cap",
+    "min least minimum",
+    "region zone datacenter dc site",
+    "trace span tracing telemetry",
+    "service app application",
+    "command cmd exec binary executable",
+    "env environment",
+    "retry backoff",
+    "queue buffer",
+    "seed random rng",
+    "run iteration trial count case attempt test",
+    "job thread parallel parallelism worker cpu core",
+    "save output out write export",
+    "corpus folder directory dir output out",
+    "format json",
+    "for time timeout duration budget",
+    "keep continue",
+    "verbose debug",
+    "quiet silent",
+    "replay reproduce repro rerun repeat",
+    "shrink minimize minimise reduce simplify",
+    "fuzz search explore hunt",
+    "explain why story",
+    "view visualize visualise draw plot show render",
+    "run simulate sim execute start",
+    "list ls show",
+});
+
+constexpr std::size_t kLongestGuess = 64, kShortestStem = 3;
+
+// "retries" and "retry" become "retr", and "dropped" becomes "drop".
+std::string StemOf(std::string word) {
+  for (const std::string_view ending : {"ions", "ies", "ing", "ion", "ed", "es", "s", "e", "y"}) {
+    if (!word.ends_with(ending) || word.size() < ending.size() + kShortestStem || word.ends_with("ss")) continue;
+    word.resize(word.size() - ending.size());
+    const bool is_doubled = word.size() > kShortestStem && word.back() == word[word.size() - 2];
+    if (is_doubled && (ending == "ed" || ending == "ing") && !word.ends_with("ll") && !word.ends_with("ss"))
+      word.pop_back();
+    break;
+  }
+  return word;
+}
+
+// Splits at everything but letters, and where a capital follows a small letter.
+std::set<std::string> StemsOf(std::string_view text) {
+  std::set<std::string> stems;
+  std::string word;
+  char before = ' ';
+  for (const char letter : std::string(text) + " ") {
+    const bool ends = !absl::ascii_isalpha(letter) || (absl::ascii_isupper(letter) && absl::ascii_islower(before));
+    if (ends && !word.empty()) stems.insert(StemOf(std::exchange(word, "")));
+    if (absl::ascii_isalpha(letter)) word += absl::ascii_tolower(letter);
+    before = letter;
+  }
+  return stems;
+}
+
+std::set<std::string> SynonymsOf(const std::string& stem) {
+  std::set<std::string> synonyms;
+  for (const std::string_view line : kSynonyms) {
+    if (std::set<std::string> stems = StemsOf(line); stems.contains(stem)) synonyms.merge(stems);
+  }
+  return synonyms;
+}
+
+using Guess = std::map<std::string, std::set<std::string>>;  // its stems, with their synonyms
+
+// The points of a word of the guess, by where it occurs.
+constexpr int kInName = 100, kSynonymInName = 70, kInContext = 60, kSynonymInContext = 45, kInDescription = 40,
+              kSynonymInDescription = 10;
+constexpr int kForWholeName = 40;  // if the guess accounts for every word of the name
+constexpr int kEnough = 40;
+
+int PointsOf(const Guess& guess, const Described& candidate) {
+  const std::set<std::string> name = StemsOf(candidate.name), context = StemsOf(candidate.context),
+                              description = StemsOf(candidate.description);
+  std::set<std::string> matched;
+  int points = 0;
+  bool is_described = false;
+  for (const auto& word : guess) {
+    const auto is_synonym = [&word](const std::string& other) { return word.second.contains(other); };
+    const auto in = [&](const std::set<std::string>& words, int itself, int synonym) {
+      return words.contains(word.first) ? itself : std::ranges::any_of(words, is_synonym) ? synonym : 0;
+    };
+    for (const std::string& part : name) {
+      if (part == word.first || is_synonym(part)) matched.insert(part);
+    }
+    is_described |= description.contains(word.first);
+    points += std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
+                        in(description, kInDescription, kSynonymInDescription)});
+  }
+  if (matched.empty() && !is_described) return 0;
+  const auto share = static_cast<int>(kForWholeName * matched.size() / std::max<std::size_t>(name.size(), 1));
+  points = points / static_cast<int>(guess.size()) + share;
+  return points < kEnough ? 0 : points + candidate.bonus;
+}
+
+}  // namespace
+}  // namespace meaning
+
+std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
+                                          std::size_t most) {
+  constexpr int kMostBehind = 30;
+  meaning::Guess words;
+  if (guess.size() > meaning::kLongestGuess) return {};
+  for (const std::string& stem : meaning::StemsOf(guess)) words[stem] = meaning::SynonymsOf(stem);
+  if (words.empty()) return {};
+  std::vector<std::pair<int, std::size_t>> ranked;
+  for (std::size_t place = 0; place < candidates.size(); ++place) {
+    if (const int points = meaning::PointsOf(words, candidates[place]); points > 0) ranked.emplace_back(-points, place);
+  }
+  std::ranges::sort(ranked);
+  std::vector<std::size_t> places;
+  for (const auto& [rank, place] : ranked) {
+    if (places.size() < most && rank <= ranked.front().first + kMostBehind) places.push_back(place);
+  }
+  return places;
+}
+
+std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates) {
+  constexpr std::size_t kMostOffered = 3, kTypo = 2;
+  std::vector<std::string> names;
+  names.reserve(candidates.size());
+  for (const Described& candidate : candidates) names.push_back(candidate.name);
+  const std::string_view nearest = core::Nearest(guess, names);
+  const std::vector<std::size_t> places = ClosestInMeaning(guess, candidates, kMostOffered);
+  const bool is_typo = !nearest.empty() && core::EditDistance(guess, nearest) <= std::min(kTypo, guess.size() / 3);
+  if (is_typo || places.empty()) return core::DidYouMean(guess, names);
+  std::string text;
+  for (const std::size_t place : places) text += (text.empty() ? "\"" : " or \"") + names[place] + "\"";
+  return "; did you mean " + text + "?";
+}
+
+}  // namespace scenarios

@@ -1,0 +1,28 @@
+// Meaning: which known name a user probably meant, when the spelling is no help.
+//
+// Each word of the guess is looked up in each candidate's name and description, by its stem and by its synonyms. For
+// example, "skew" finds the field `offset`, and "message_loss" finds the fault `packet_loss`.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+#include <vector>
+
+namespace scenarios {
+
+struct Described {
+  std::string name;
+  std::string description{};
+  std::string context{};  // further words that belong to the name, such as the blocks around a field
+  int bonus = 0;          // added to a match, for a candidate that is near at hand
+};
+
+// The places of at most `most` candidates that match, the best first. Those far behind the best are left out.
+std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
+                                          std::size_t most);
+
+// `; did you mean "crash"?`, by spelling or else by meaning. Empty if nothing is close.
+std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates);
+
+}  // namespace scenarios
