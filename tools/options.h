@@ -74,6 +74,7 @@ struct ReplayOptions {
   std::uint32_t jobs = 1;
   std::string pack{};                       // to write; empty: none
   std::vector<std::string> replacements{};  // of files in a pack
+  std::vector<std::string> sets{};
 };
 
 struct ShrinkCommandOptions {

@@ -14,6 +14,7 @@
 #include "scenarios/format/platform.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/seed_summary.h"
+#include "scenarios/format/set.h"
 #include "scenarios/format/stall_list.h"
 #include "scenarios/format/transport.h"
 #include "scenarios/program_name.h"
@@ -513,6 +514,24 @@ absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path) {
   FindPrograms(file, path);
   if (file.has_platform()) file.mutable_platform()->set_scenario_folder(ScenarioFolderOf(file, path));
   return file;
+}
+
+absl::StatusOr<LoadedSeed> LoadChangedSeedFile(const std::string& path, const std::vector<std::string>& sets) {
+  if (sets.empty()) return LoadSeedFile(path);
+  absl::StatusOr<SeedFile> file = ReadSeedFile(path);
+  if (!file.ok()) return file.status();
+  Locations changed, where{.file = Printable(path), .where = {}};
+  for (const std::string& set : sets) {
+    for (const std::string_view fixed : {"faults", "swarm", "run.seed"}) {
+      if (!set.starts_with(fixed)) continue;
+      return absl::InvalidArgumentError(
+          "--set " + Printable(set) +
+          ": a seed file has its own seed, and its faults as they happened; run the scenario instead");
+    }
+    if (const absl::Status done = Set(set, *file->mutable_scenario(), changed); !done.ok()) return done;
+  }
+  for (const auto& [field, option] : changed.where) where.where["scenario." + field] = option;
+  return ResolveWithResult(*std::move(file), std::move(where), Printable(path), nullptr);
 }
 
 }  // namespace scenarios

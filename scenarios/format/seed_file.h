@@ -76,6 +76,8 @@ absl::Status SaveSeedFile(const std::string& path, const SeedFile& file);
 absl::StatusOr<LoadedSeed> LoadSeedFile(const std::string& path);
 // See scenarios/roots/replacement.h.
 absl::StatusOr<LoadedSeed> LoadPack(const std::string& path, const std::vector<std::string>& replacements);
+// The seed file with these assignments (set.h) applied to its scenario. Its recorded result stays.
+absl::StatusOr<LoadedSeed> LoadChangedSeedFile(const std::string& path, const std::vector<std::string>& sets);
 // Returns the message as written, after the same checks as LoadSeedFile.
 absl::StatusOr<SeedFile> ReadSeedFile(const std::string& path);
 absl::StatusOr<LoadedSeed> ParseSeedFile(std::string_view text, const std::string& file);

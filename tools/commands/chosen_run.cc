@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <filesystem>
 #include <string_view>
 #include <utility>
 
@@ -32,10 +33,9 @@ std::uint64_t IdFrom(std::string_view digits) {
 }
 
 absl::StatusOr<ChosenRun> LoadChosenSeedFile(const std::string& input, const RunChoice& choice) {
-  if (choice.seed || !choice.sets.empty() || !choice.traces.empty() || !choice.protocol.empty())
-    return absl::InvalidArgumentError(
-        "--seed, --protocol, --set and --traces are for a scenario: a seed file has its own");
-  absl::StatusOr<scenarios::LoadedSeed> file = scenarios::LoadSeedFile(input);
+  if (choice.seed || !choice.traces.empty() || !choice.protocol.empty())
+    return absl::InvalidArgumentError("--seed, --protocol and --traces are for a scenario: a seed file has its own");
+  absl::StatusOr<scenarios::LoadedSeed> file = scenarios::LoadChangedSeedFile(input, choice.sets);
   if (!file.ok()) return file.status();
   const std::uint64_t seed = file->seed;
   const std::string monitor = file->expected.monitor;
@@ -66,6 +66,12 @@ void AddRunChoice(Command& command, RunChoice& choice) {
           choice.question.trace = {IdFrom(typed), IdFrom(std::string_view(typed).substr(kDigitsOfSpanId))};
         return valid;
       });
+}
+
+std::string FileOfRun(const std::string& input) {
+  const std::filesystem::path smallest = std::filesystem::path(input) / "smallest.seed";
+  std::error_code ignored;
+  return std::filesystem::is_regular_file(smallest, ignored) ? smallest.string() : input;
 }
 
 absl::StatusOr<ChosenRun> LoadChosenRun(const std::string& input, const RunChoice& choice) {

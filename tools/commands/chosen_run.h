@@ -20,6 +20,9 @@ struct ChosenRun {
 // Adds --seed, --protocol, --set, --traces, --span and --trace.
 void AddRunChoice(Command& command, RunChoice& choice);
 
+// The folder of a finding stands for its smallest seed file.
+std::string FileOfRun(const std::string& input);
+
 absl::StatusOr<ChosenRun> LoadChosenRun(const std::string& input, const RunChoice& choice);
 
 }  // namespace tools

@@ -67,30 +67,34 @@ int ExplainCommand(const ExplainOptions& options) {
                       : ExplainedStory(told, false, style));
     std::fflush(stdout);
   };
-  const ExplainHow how{.runs = has_odds ? options.odds : 0,
-                       .jobs = options.jobs,
-                       .stop = &StopRequested(),
-                       .all = options.output.verbose,
-                       .progress = [&progress](const std::string& line) { progress.Show(line); },
-                       .question = options.run.question,
-                       .any_run = !run->is_seed_file,
-                       .steps = lists_steps || options.output.json,
-                       .in_words = !options.output.json,
-                       .odds_up_to_events = options.odds_of_programs ? UINT64_MAX : kOddsUpToEvents,
-                       .before_odds = tell};
+  ExplainHow how{.runs = has_odds ? options.odds : 0,
+                 .jobs = options.jobs,
+                 .stop = &StopRequested(),
+                 .all = options.output.verbose,
+                 .progress = [&progress](const std::string& line) { progress.Show(line); },
+                 .question = options.run.question,
+                 .any_run = run->recorded_violation.empty() || !options.run.sets.empty(),
+                 .steps = lists_steps || options.output.json,
+                 .in_words = !options.output.json,
+                 .effects = options.output.json,
+                 .odds_up_to_events = options.odds_of_programs ? UINT64_MAX : kOddsUpToEvents,
+                 .before_odds = tell};
   absl::StatusOr<Explanation> explanation = Explain(experiment, run->seed, how);
   if (absl::IsFailedPrecondition(explanation.status()) && !run->recorded_violation.empty()) {
     if (const auto other = NearbyViolatingSeed(experiment, run->seed, run->recorded_violation, &StopRequested()))
       explanation = Explain(experiment, *other, how);
   }
-  progress.Clear();
-  if (!explanation.ok()) {
-    const int code = PrintErrors(explanation.status());
-    return absl::IsFailedPrecondition(explanation.status()) ? kUnexpected : code;
+  const bool is_gone = absl::IsFailedPrecondition(explanation.status());
+  if (is_gone) {
+    PrintNote(options.file + " violates nothing now; this is the run as it goes today");
+    how.any_run = true;
+    explanation = Explain(experiment, run->seed, how);
   }
+  progress.Clear();
+  if (!explanation.ok()) return PrintErrors(explanation.status());
   const bool stopped = StopRequested();
   if (stopped) explanation->odds.clear();  // the counts are incomplete
-  const int code = stopped ? InterruptCode() : kAsExpected;
+  const int code = stopped ? InterruptCode() : is_gone ? kUnexpected : kAsExpected;
   if (options.output.json) {
     Print(ExplanationJson(*explanation));
     return code;
@@ -99,7 +103,8 @@ int ExplainCommand(const ExplainOptions& options) {
   const std::optional<sim::Violation>& violation = explanation->report.violation;
   if (how.runs > 0 && how.question.empty() && violation && violation->event > how.odds_up_to_events)
     Print("odds          those of so long a run take time: --odds 100 counts them\n");
-  if (!stopped && run->is_seed_file && how.question.empty()) Print(Matters(options, *explanation));
+  const bool is_as_saved = run->is_seed_file && options.run.sets.empty();
+  if (!stopped && is_as_saved && violation && how.question.empty()) Print(Matters(options, *explanation));
   return code;
 }
 
@@ -121,7 +126,8 @@ absl::Status ReadEvents(const std::vector<std::string>& typed, Question& questio
 void DescribeExplain(Command& command) {
   ExplainOptions& options = command.Runs(&ExplainCommand);
   command
-      .Add("SEEDFILE|SCENARIO", options.file, "a seed file, a scenario file, or a name from `faultline list scenarios`")
+      .Add("SEEDFILE|SCENARIO", options.file,
+           "a seed file, the folder of a finding, a scenario file, or a name from `faultline list scenarios`")
       .Required();
   command.Add("--steps", options.steps, "in place of the story, list the last events with the fields that they change");
   auto& odds = command.Variable<std::optional<std::uint64_t>>();
@@ -138,6 +144,7 @@ void DescribeExplain(Command& command) {
       .SplitAt(',');
   command.AddOutput(options.output, "list the whole causal past; for programs, a span or a trace, every line");
   command.Then([&] {
+    options.file = FileOfRun(options.file);
     options.odds = no_odds ? 0 : odds.value_or(options.odds);
     options.odds_of_programs = odds.has_value();
     return ReadEvents(events, options.run.question);
@@ -145,7 +152,7 @@ void DescribeExplain(Command& command) {
   command.SetFooter(
       "The story follows the subject of the violation: a span, a key, a vote or a lock. The odds show when the\n"
       "violation became likely and inevitable. Small causes are easier to read, so shrink first.\n"
-      "A question may be about any run, also one that holds.\n"
+      "A run that holds can be explained too.\n"
       "Exit status: 0 explained; 1 the seed file no longer violates any invariant.\n"
       "Examples:\n"
       "  faultline shrink found.seed -o small.seed\n"

@@ -198,6 +198,7 @@ class FuzzSession {
   std::string NewOfLate();
   void ShowProgress(std::uint64_t made);
   void Announce(const FuzzTarget& target, const sim::Report& report, const std::string& file);
+  void Confirming(const FuzzTarget& target, std::uint64_t seed, const std::string& monitor);
   bool Discover(const Discovery& discovery);
   void Leave(const FuzzTarget& target, const sim::Report& report);
   void Hear(const FuzzTarget& target, const sim::Report& report);
@@ -317,6 +318,12 @@ void FuzzSession::Announce(const FuzzTarget& target, const sim::Report& report, 
   std::fprintf(stderr, "%s\n", scenarios::Printable(line).c_str());
 }
 
+void FuzzSession::Confirming(const FuzzTarget& target, std::uint64_t seed, const std::string& monitor) {
+  if (options_.output.quiet || !remarked_.insert(target.name() + " confirming " + monitor).second) return;
+  progress_.Clear();
+  PrintNote(absl::StrCat(target.name(), ", seed ", seed, ": violates ", monitor, "; running it again to confirm that"));
+}
+
 // Returns whether the campaign should continue.
 bool FuzzSession::Discover(const Discovery& discovery) {
   shrinking_.reset();
@@ -401,7 +408,8 @@ int FuzzSession::Run() {
       std::bind_front(&FuzzSession::Hear, this),
       std::bind_front(&FuzzSession::Announce, this),
       [this](const ShrinkOutcome& so_far) { shrinking_ = so_far.last.events; },
-      options_.runs ? nullptr : &rates_};  // with a number of runs, the results must not depend on timing or shards
+      options_.runs ? nullptr : &rates_,  // with a number of runs, the results must not depend on timing or shards
+      std::bind_front(&FuzzSession::Confirming, this)};
   while (Goes()) {
     const absl::Status done = FuzzPiece(plan_, Until(), options_.jobs, corpus_, Version(), results_, callbacks);
     if (!done.ok()) progress_.Clear();

@@ -14,7 +14,9 @@
 #include <map>
 #include <optional>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
@@ -113,11 +115,11 @@ void FoundElsewhere(const FixCheck::Sighting& found, const std::string& where, R
                          ", by another path: " + where;
 }
 
-void Conclude(const FixCheck& check, const scenarios::LoadedSeed& seed, Replayed& replayed) {
+void Conclude(const FixCheck& check, const scenarios::LoadedSeed& seed, bool has_sets, Replayed& replayed) {
   replayed.fix = check;
   if (check.result == FixCheck::Result::kRecurs)
     return FoundElsewhere(*check.violation, FixText(check, seed), replayed);
-  const bool is_unchanged = ProgramsAreUnchanged(seed.platform, replayed.platform);
+  const bool is_unchanged = !has_sets && ProgramsAreUnchanged(seed.platform, replayed.platform);
   const bool is_fixed = check.result == FixCheck::Result::kFixed && !is_unchanged;
   replayed.outcome = is_fixed ? Outcome::kFixed : Outcome::kUndecided;
   replayed.explanation = std::string(is_fixed ? "holds" : "inconclusive") + " now, violated " +
@@ -264,6 +266,13 @@ std::string ProgramsLine(const Replayed& replayed) {
   return paths.empty() ? "" : "    programs  " + absl::StrJoin(paths, ", ") + "\n";
 }
 
+// The result, and then each clause of its evidence on a line of its own.
+std::string FixedText(const FixCheck& check, const std::string& explanation) {
+  std::string text = "this run and " + Grouped(check.held) + " others hold\n";
+  for (const absl::string_view clause : absl::StrSplit(explanation, "; ")) absl::StrAppend(&text, "    ", clause, "\n");
+  return text;
+}
+
 bool IsSeedFileOrPack(const std::string& path) {
   return scenarios::HasEnding(path, ".seed") || scenarios::HasEnding(path, scenarios::kPackEnding);
 }
@@ -364,8 +373,9 @@ void ReplaySession::Refuse(const std::string& file, const absl::Status& why) {
 
 void ReplaySession::ReplayOne(const std::string& file) {
   file_began_ = Clock::now();
-  absl::StatusOr<scenarios::LoadedSeed> seed =
-      options_.replacements.empty() ? scenarios::LoadSeedFile(file) : scenarios::LoadPack(file, options_.replacements);
+  absl::StatusOr<scenarios::LoadedSeed> seed = options_.replacements.empty()
+                                                   ? scenarios::LoadChangedSeedFile(file, options_.sets)
+                                                   : scenarios::LoadPack(file, options_.replacements);
   absl::StatusOr<Experiment> experiment = seed.ok() ? Prepare(*seed) : seed.status();
   if (!experiment.ok()) {
     ++unreadable_;
@@ -395,8 +405,12 @@ void ReplaySession::ReplayOne(const std::string& file) {
   const absl::Status tried = TryOtherSeeds(*experiment, *seed, replayed);
   if (StopRequested()) return;
   if (!tried.ok()) return Refuse(file, tried);
+  const std::string verdict = replayed.explanation;
   if (replayed.outcome != Outcome::kReproduced && !Explain(*experiment, *seed, replayed)) return;
   if (replayed.outcome != Outcome::kReproduced) replayed.explanation += CorrectionsSince(*seed, replayed);
+  // It is no news that a fixed run takes another course.
+  if (replayed.outcome == Outcome::kFixed && !options_.output.json && !options_.output.verbose)
+    replayed.explanation = verdict;
   replayed.explanation += RemarksOnPrograms(*seed, replayed) + UnusedReplacements(*seed, replayed.report);
   if (const auto& spans = replayed.report.spans; spans && spans->lost > 0)
     replayed.explanation += "; " + BriefLossText(SpanTotals::Of(*spans));
@@ -433,7 +447,7 @@ absl::Status ReplaySession::TryOtherSeeds(const Experiment& experiment, const sc
                        " are needed");
       });
   progress_.Clear();
-  if (check.ok()) Conclude(*check, seed, replayed);
+  if (check.ok()) Conclude(*check, seed, !options_.sets.empty(), replayed);
   return check.status();
 }
 
@@ -462,7 +476,7 @@ bool ReplaySession::Explain(const Experiment& experiment, const scenarios::Loade
 
 void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   ++totals_[replayed.outcome];
-  if (replayed.outcome == Outcome::kFixed && since_when_.empty())
+  if (replayed.outcome == Outcome::kFixed && since_when_.empty() && options_.sets.empty())
     since_when_ = SinceWhen(plan, replayed.file, options_.replacements);
   const int code = CodeOf(plan, replayed, options_.expect);
   Worsen(code);
@@ -470,7 +484,8 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   bisect_code_ = bisect_code_ == kUnexpected || bisect == kUnexpected ? kUnexpected : std::max(bisect_code_, bisect);
 
   TestCase test{"replay", replayed.file, "", "", replayed.explanation, "", Since(file_began_)};
-  if (code == kUnexpected) test.failure = Suggest("replay") + " " + ShellQuoted(replayed.file);
+  if (code == kUnexpected)
+    test.failure = Suggest("replay") + " " + ShellQuoted(replayed.file) + SetWords(options_.sets);
   if (code == kInconclusive) test.skipped = replayed.explanation;
   cases_.push_back(std::move(test));
   unexpected_ += code == kUnexpected && options_.expect != ReplayExpect::kRecorded;
@@ -479,13 +494,15 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   if (options_.output.quiet && code == kAsExpected) return;
   const std::string word(kWords[static_cast<std::size_t>(replayed.outcome)]);
   const std::string padded = word + std::string(12 - word.size(), ' ');
+  const std::string explanation = scenarios::Printable(replayed.explanation);
   Print("  " + (code == kAsExpected ? style_.Good(padded) : style_.Bad(padded)) + replayed.file + "  " +
-        scenarios::Printable(replayed.explanation) + "\n" + ProgramsLine(replayed));
+        (replayed.outcome == Outcome::kFixed ? FixedText(*replayed.fix, explanation) : explanation + "\n") +
+        ProgramsLine(replayed));
   const std::optional<sim::Violation>& violation = replayed.report.violation;
   if (!violation || !FindProtocol(plan.protocol)->ways.has_handlers) return;
   if (!violation->details.signature.empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
   if (debug_.empty() && !options_.break_at)
-    debug_ = "debug         " + DebugCommand(replayed.file, violation->event) + "\n";
+    debug_ = DebugLines(replayed.file, violation->event, SetWords(options_.sets));
 }
 
 void ReplaySession::WriteRecording(const Experiment& experiment, std::uint64_t seed) {
@@ -532,7 +549,7 @@ int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_
   for (std::size_t i = from; i < files.size(); ++i) line += " " + ShellQuoted(files[i]);
   if (options_.expect != ReplayExpect::kRecorded)
     line += options_.expect == ReplayExpect::kHolds ? " --expect holds" : " --expect violated";
-  if (options_.bisect) line += " --bisect";
+  line += SetWords(options_.sets) + (options_.bisect ? " --bisect" : "");
   if (options_.max_events != ReplayOptions{}.max_events) line += " --max-events " + std::to_string(options_.max_events);
   for (const std::string& replacement : options_.replacements) line += " --replace " + ShellQuoted(replacement);
   std::fprintf(stderr, "%s\n", line.c_str());
@@ -583,6 +600,7 @@ void DescribeReplay(Command& command) {
   };
   command.AddParsed("--expect", "the outcome that gives exit status 0: recorded, holds or violated", read_expect)
       .OneOf({"recorded", "holds", "violated"});
+  command.AddSets(options.sets);
   command.Add("--bisect", options.bisect,
               "for `git bisect run`: 0 holds, 1 violated as recorded, 125 anything else;\n"
               "--expect violated swaps 0 and 1, to find the commit with the fix");
@@ -601,9 +619,11 @@ void DescribeReplay(Command& command) {
       "stop gdb or lldb just before the handler of this event; 0 is the start. Programs get core files instead",
       read_event);
   command.AddAllowPrograms();
-  command.Add("--replace [PATH=]FILE", options.replacements, "run a pack with this file in the place of its own");
+  command.Add("--replace [PATH=]FILE", options.replacements, "run a pack with this file in the place of its own")
+      .Excludes({"--set"});
   command.Group("Files to write");
-  command.Add("--pack FILE", options.pack, "write the seed file with all that its programs read, for another machine");
+  command.Add("--pack FILE", options.pack, "write the seed file with all that its programs read, for another machine")
+      .Excludes({"--set"});
   command.Add("--recording FILE", options.recording, "write every event of the first file's run");
   AddExports(command, options.exports);
   command.Add("--junit FILE", options.junit, "write the outcomes as JUnit XML");
@@ -611,6 +631,7 @@ void DescribeReplay(Command& command) {
   command.SetFooter(
       "Examples:\n"
       "  faultline replay first.seed\n"
+      "  faultline replay first.seed --set cluster.disk.write_back= --expect holds\n"
       "  faultline replay tests/seeds --expect holds --allow-empty");
 }
 REGISTER_COMMAND(20, "replay", "Repeat recorded runs and compare the results", DescribeReplay);

@@ -174,6 +174,8 @@ class RunSession {
 int RunSession::Run() {
   if (const absl::Status prepared = exports_.Prepare(plan_); !prepared.ok()) return PrintErrors(prepared);
   CatchInterrupts();
+  const std::vector<OutputFile> outputs = OutputsOfRun(options_);
+  if (std::ranges::any_of(outputs, [](const OutputFile& output) { return !output.path.empty(); })) OutliveClosedPipe();
   const sim::RunExtras extras{.reached = &reached_, .capture = many() ? nullptr : exports_.capture()};
   const CampaignOutcome outcome = RunSeeds(
       experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = extras, .hashes_draws = !many() || !text()},
@@ -447,9 +449,8 @@ void RunSession::PrintNextStep() {
     const std::string again = options_.save.empty()
                                   ? CommandLine(options_, SeedWords(kept_->seed) + " --save " + ShellQuoted(file))
                                   : Suggest("replay") + " " + ShellQuoted(options_.save);
-    const std::string debug = DebugCommand(options_.save.empty() ? file : options_.save, kept_->violation->event);
-    return Print("replay        " + again + "\n" + (ways().has_handlers ? "debug         " + debug + "\n" : "") +
-                 Hint());
+    const std::string debug = DebugLines(options_.save.empty() ? file : options_.save, kept_->violation->event);
+    return Print("replay        " + again + "\n" + (ways().has_handlers ? debug : "") + Hint());
   }
   if (settle_asked_for_ > core::Duration{} && settle_asked_for_ <= scenarios::FieldReader::kLongest) {
     return Print("try           " +

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <mutex>
 #include <numeric>
 #include <utility>
 
@@ -54,7 +55,10 @@ class Piece {
     while (number(places.last + 1) < until) ++places.last;
     std::vector<Made> reports;
     std::atomic<std::uint64_t> last_needed = places.last;
-    const auto progress = [&] { callbacks_.progress(made_ = reports.size()); };
+    const auto progress = [&] {
+      TellUnconfirmed();
+      callbacks_.progress(made_ = reports.size());
+    };
     const CampaignOutcome outcome = DoInOrder<Made>(
         places, jobs_,
         [&](std::uint64_t place) -> absl::StatusOr<Made> {
@@ -67,6 +71,7 @@ class Piece {
           return Made(*std::move(report));
         },
         [&](Made made) { reports.push_back(std::move(made)); }, progress);
+    TellUnconfirmed();
     if (!outcome.status.ok()) return outcome.status;
     made_ = reports.size();
     for (std::uint64_t place = 0; place < reports.size(); ++place) {
@@ -101,7 +106,7 @@ class Piece {
   }
 
   // Makes the run. Repeats it to compare digests if the plan selects it, or to confirm a violation by programs.
-  [[nodiscard]] absl::StatusOr<sim::Report> RunOnce(std::uint64_t run) const {
+  [[nodiscard]] absl::StatusOr<sim::Report> RunOnce(std::uint64_t run) {
     const FuzzTarget& target = plan_.TargetOf(run);
     const RunRequest request{
         .seed = plan_.SeedOf(run), .stop = &StopRequested(), .extras = {.confirms = false}, .hashes_draw = false};
@@ -109,12 +114,24 @@ class Piece {
     if (!report.ok()) return report;
     const bool is_unconfirmed = report->violation && !HasSpareRuns(target) && !HasKnownSymptom(target, *report);
     if (!is_unconfirmed && !plan_.IsRepeated(run)) return report;
+    if (is_unconfirmed && !report->as_expected) {
+      const std::scoped_lock lock(mutex_);
+      unconfirmed_.emplace_back(run, report->violation->monitor);
+    }
     const absl::StatusOr<sim::Report> again = Run(target.experiment, request);
     if (StopRequested()) return absl::CancelledError();
     if (!again.ok()) return again.status();
     if (again->digest == report->digest) return report;
     const std::string who = "seed " + std::to_string(request.seed) + " of " + target.name();
     return absl::DataLossError(WhyTwoDigests(target.experiment, who, *report, *again));
+  }
+
+  // In the calling thread.
+  void TellUnconfirmed() {
+    const std::scoped_lock lock(mutex_);
+    for (const auto& [run, monitor] : std::exchange(unconfirmed_, {})) {
+      if (callbacks_.confirming) callbacks_.confirming(plan_.TargetOf(run), plan_.SeedOf(run), monitor);
+    }
   }
 
   [[nodiscard]] absl::StatusOr<scenarios::SeedFile> AsFound(const FuzzTarget& target, const sim::Report& report) const {
@@ -133,10 +150,9 @@ class Piece {
     return as_found.ok() && !results_.WouldShrink(kind, SymptomOf(*as_found));
   }
 
-  // A run of a test may take minutes, so its failure does not wait for further ones.
+  // A run of programs may take minutes, so its failure does not wait for further ones.
   [[nodiscard]] bool EndsPiece(const FuzzTarget& target, const sim::Report& report) const {
-    return report.violation && scenarios::IsLoneTest(target.experiment.scenario.proto) &&
-           !HasKnownSymptom(target, report);
+    return report.violation && !HasSpareRuns(target) && !report.as_expected && !HasKnownSymptom(target, report);
   }
 
   // If shrinking is interrupted, the run is not counted, and a resumed campaign repeats it.
@@ -260,7 +276,9 @@ class Piece {
   const std::string_view version_;
   FuzzResults results_;
   const FuzzCallbacks& callbacks_;
-  std::uint64_t made_ = 0;  // runs, in this piece
+  std::mutex mutex_;
+  std::vector<std::pair<std::uint64_t, std::string>> unconfirmed_;  // runs and their invariants; guarded by `mutex_`
+  std::uint64_t made_ = 0;                                          // runs, in this piece
   bool enough_ = false;
 };
 

@@ -33,4 +33,11 @@ std::atomic<bool>& StopRequested() { return stop_requested; }
 
 int InterruptCode() { return code; }
 
+// Child processes would inherit SIG_IGN.
+void OutliveClosedPipe() {
+  struct sigaction action {};
+  action.sa_handler = [](int /*signal*/) {};
+  ::sigaction(SIGPIPE, &action, nullptr);
+}
+
 }  // namespace tools

@@ -13,4 +13,7 @@ std::atomic<bool>& StopRequested();
 // 130 or 143 after a signal, otherwise 0.
 int InterruptCode();
 
+// Lets a command finish its files after the reader of its output has gone, as `head` does.
+void OutliveClosedPipe();
+
 }  // namespace tools

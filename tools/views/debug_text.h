@@ -19,6 +19,12 @@ inline std::string DebugCommand(const std::string& file, std::uint64_t event, co
   return debugger + Suggest("replay") + " " + ShellQuoted(file) + " --break-at " + std::to_string(event);
 }
 
+// For a report. `options` are those of `replay`.
+inline std::string DebugLines(const std::string& file, std::uint64_t event, const std::string& options = "") {
+  return "debug         " + DebugCommand(file, event) + options +
+         "\n              for source lines, build the program with cmake -DCMAKE_BUILD_TYPE=Debug\n";
+}
+
 // A line for each function of a crash.
 inline std::string StackText(const sim::Violation& violation) {
   std::string text;
