@@ -2,26 +2,29 @@
 //
 //   RC_GTEST_PROP(Ledger, KeepsItsPromises, ()) {
 //     const scenarios::SeedFile run = *tools::AnyRunOf("ledger");
-//     RC_LOG() << tools::Describe(run);
-//     RC_ASSERT(tools::ViolatedBy(run) == "");
+// @@     RC_ASSERT(tools::ViolatedBy(run) == "");
 //   }
 //
 // Each run is drawn like a swarm's: cluster, network, disks, clocks, configuration, load, faults and their sizes.
-// RapidCheck shrinks a failing run, as `faultline shrink` does, and prints a seed file.
+// A failing run is shrunk and saved as a seed file. The test prints its story, and the command that repeats it.
 #pragma once
 
 #include <rapidcheck.h>  // in quotes, the name would find this file
 
+#include <concepts>
 #include <cstdint>
+#include <ostream>
 #include <string>
 #include <vector>
 
+#include "tools/commands/failed_property.h"
 #include "tools/shrinking/drawn_run.h"
 
 namespace tools {
 
 inline rc::Gen<scenarios::SeedFile> AnyRunOf(const std::string& protocol, const std::string& scenario = "swarm",
                                              const std::vector<std::string>& overrides = {}) {
+  if (auto saved = internal::RunToReplay(protocol, scenario)) return rc::gen::just(*std::move(saved));
   return rc::gen::shrink(rc::gen::map(rc::gen::noShrink(rc::gen::arbitrary<std::uint64_t>()),
                                       [=](std::uint64_t seed) { return DrawRun(protocol, seed, scenario, overrides); }),
                          [](const scenarios::SeedFile& run) {
@@ -30,3 +33,13 @@ inline rc::Gen<scenarios::SeedFile> AnyRunOf(const std::string& protocol, const 
 }
 
 }  // namespace tools
+
+namespace faultline::scenarios {
+
+// RapidCheck calls it once, with its final counterexample. It is a template so that a user's own overload wins.
+template <std::same_as<SeedFile> Run>
+void showValue(const Run& run, std::ostream& out) {  // NOLINT(readability-identifier-naming): RapidCheck's name
+  out << ::tools::internal::ReportFailedProperty(run);
+}
+
+}  // namespace faultline::scenarios

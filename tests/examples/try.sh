@@ -52,12 +52,16 @@ says 'necessary' "$work/out"
 build/ledger replay found/violations >"$work/out" || fail "replay: $(cat "$work/out")"
 says 'REPRODUCED' "$work/out"
 
-# The property fails too, and prints a seed file.
+# The property fails too. It writes a seed file, and prints a command that fails in the same way.
 code=0
 RC_PARAMS='seed=20260101' build/ledger_properties >"$work/out" 2>&1 || code=$?
 [ "$code" = 1 ] || fail "the property test exited with status $code: $(cat "$work/out")"
 says 'never-goes-back' "$work/out"
-says '# faultline replay' "$work/out"
+says '^wrote .*[.]seed' "$work/out"
+again=$(sed -n 's/^replay  *//p' "$work/out")
+if sh -c "$again" >"$work/out" 2>&1; then fail "the property holds in its replay: $again"; fi
+says '^replayed ' "$work/out"
+says 'never-goes-back' "$work/out"
 
 # Real processes have the same bug: n1 learns a number from n0, and is then restarted alone.
 ask() { curl -s --retry 8 --retry-all-errors "localhost:$ports$1/request" -d "$2"; }

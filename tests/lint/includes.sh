@@ -41,7 +41,7 @@ BEGIN {
   for (i = 1; i <= count; ++i) rank[layers[i]] = i
   # These stay directly in tools/, where users include them.
   layer_of["tools/bind.h"] = "binding"
-  layer_of["tools/rapidcheck.h"] = "shrinking"
+  layer_of["tools/rapidcheck.h"] = "commands"
   layer_of["tools/options.h"] = layer_of["tools/commands.h"] = layer_of["tools/main.cc"] = "commands"
 }
 

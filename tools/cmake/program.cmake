@@ -5,17 +5,22 @@
 # sources register. With LIBRARY it leaves out `main`, for a test suite. FOREIGN is accepted and has no effect.
 function(faultline_program name)
   cmake_parse_arguments(program "LIBRARY;FOREIGN" "" "" ${ARGN})
-  add_executable(${name} ${program_UNPARSED_ARGUMENTS} $<TARGET_OBJECTS:faultline::faultline_tools>
-    $<TARGET_OBJECTS:faultline::faultline_bindings> $<TARGET_OBJECTS:faultline::faultline_invariants>)
+  add_executable(${name} ${program_UNPARSED_ARGUMENTS})
+  faultline_links_all(${name} PRIVATE)
   if(NOT program_LIBRARY)
     target_sources(${name} PRIVATE $<TARGET_OBJECTS:faultline::faultline_main>)
   endif()
-  target_link_libraries(${name} PRIVATE faultline::faultline_scenarios faultline::faultline_protocols
-    faultline::faultline_consistency faultline::faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
-  faultline_reads_zstd(${name})
-  faultline_catches_crashes(${name})
   faultline_precompile_binding(${name})
   faultline_link_quickly(${name})
+endfunction()
+
+function(faultline_links_all name scope)
+  target_sources(${name} ${scope} $<TARGET_OBJECTS:faultline::faultline_tools>
+    $<TARGET_OBJECTS:faultline::faultline_bindings> $<TARGET_OBJECTS:faultline::faultline_invariants>)
+  target_link_libraries(${name} ${scope} faultline::faultline_scenarios faultline::faultline_protocols
+    faultline::faultline_consistency faultline::faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
+  faultline_reads_zstd(${name} ${scope})
+  faultline_catches_crashes(${name} ${scope})
 endfunction()
 
 # Most of the time to compile a binding goes to tools/bind.h, so it is precompiled for the sources that include it.
@@ -63,34 +68,38 @@ endfunction()
 
 # Makes `assert`, `exit` and the reports of sanitizers violate `no-crash` (protocols/core/hooks.cc). If UBSan may
 # recover, it reports each place only once, so a second run would hold.
-function(faultline_catches_crashes name)
-  target_compile_options(${name} PRIVATE -fno-sanitize-recover=undefined)
+function(faultline_catches_crashes name)  # a scope may follow
+  set(scope ${ARGN} PRIVATE)
+  list(GET scope 0 scope)
+  target_compile_options(${name} ${scope} -fno-sanitize-recover=undefined)
   if(APPLE)  # its linker has no --wrap
     return()
   endif()
-  target_link_options(${name} PRIVATE LINKER:--wrap=__assert_fail,--wrap=exit,--wrap=_Znwm)
+  target_link_options(${name} ${scope} LINKER:--wrap=__assert_fail,--wrap=exit,--wrap=_Znwm)
   foreach(size 1 2 4 8 16 _n)
-    target_link_options(${name} PRIVATE LINKER:--wrap=__asan_report_load${size},--wrap=__asan_report_store${size})
+    target_link_options(${name} ${scope} LINKER:--wrap=__asan_report_load${size},--wrap=__asan_report_store${size})
   endforeach()
-  target_link_libraries(${name} PRIVATE ${CMAKE_DL_LIBS})
+  target_link_libraries(${name} ${scope} ${CMAKE_DL_LIBS})
 endfunction()
 
 # Links zstd, if it is installed (Debian: libzstd-dev), so that the program can read compressed traces. Our references
 # to it are weak (protocols/tracing/files/zstd.cc). Those pull nothing from an archive, hence -u, and they do not make a
 # shared library needed. Apple's linker must be told that they may stay undefined.
-function(faultline_reads_zstd name)
+function(faultline_reads_zstd name)  # a scope may follow
+  set(scope ${ARGN} PRIVATE)
+  list(GET scope 0 scope)
   find_library(FAULTLINE_ZSTD_LIBRARY NAMES libzstd.a zstd NAMES_PER_DIR)
   foreach(function createDStream freeDStream decompressStream isError)
     if(APPLE)
-      target_link_options(${name} PRIVATE LINKER:-U,_ZSTD_${function})
+      target_link_options(${name} ${scope} LINKER:-U,_ZSTD_${function})
     elseif(FAULTLINE_ZSTD_LIBRARY)
-      target_link_options(${name} PRIVATE LINKER:-u,ZSTD_${function})
+      target_link_options(${name} ${scope} LINKER:-u,ZSTD_${function})
     endif()
   endforeach()
   if(FAULTLINE_ZSTD_LIBRARY MATCHES "\\.so$")
-    target_link_libraries(${name} PRIVATE -Wl,--push-state,--no-as-needed ${FAULTLINE_ZSTD_LIBRARY} -Wl,--pop-state)
+    target_link_libraries(${name} ${scope} -Wl,--push-state,--no-as-needed ${FAULTLINE_ZSTD_LIBRARY} -Wl,--pop-state)
   elseif(FAULTLINE_ZSTD_LIBRARY)
-    target_link_libraries(${name} PRIVATE ${FAULTLINE_ZSTD_LIBRARY})
+    target_link_libraries(${name} ${scope} ${FAULTLINE_ZSTD_LIBRARY})
   endif()
 endfunction()
 
@@ -131,3 +140,17 @@ int main(int argc, char** argv) {
   add_executable(${name} ${CMAKE_CURRENT_BINARY_DIR}/${name}_main.cc)
   target_link_libraries(${name} PRIVATE faultline::faultline_runtime)
 endfunction()
+
+# For a test suite: target_link_libraries(my_test PRIVATE faultline::faultline) gives it the simulator, the shipped
+# protocols and invariants, and RapidCheck. A project's own target `rapidcheck` goes before the installed library.
+if(NOT TARGET faultline::faultline)
+  if(TARGET faultline_core)  # a subproject, whose parent must see the target
+    add_library(faultline::faultline INTERFACE IMPORTED GLOBAL)
+  else()
+    add_library(faultline::faultline INTERFACE IMPORTED)
+  endif()
+  faultline_links_all(faultline::faultline INTERFACE)
+  find_library(FAULTLINE_RAPIDCHECK_LIBRARY rapidcheck)
+  target_link_libraries(faultline::faultline INTERFACE $<TARGET_NAME_IF_EXISTS:rapidcheck_gtest>
+    "$<IF:$<TARGET_EXISTS:rapidcheck>,rapidcheck,$<$<BOOL:${FAULTLINE_RAPIDCHECK_LIBRARY}>:${FAULTLINE_RAPIDCHECK_LIBRARY}>>")
+endif()

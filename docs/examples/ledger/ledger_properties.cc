@@ -9,7 +9,6 @@ namespace {
 
 RC_GTEST_PROP(Ledger, KeepsItsPromises, ()) {
   const scenarios::SeedFile run = *tools::AnyRunOf("ledger");
-  RC_LOG() << tools::Describe(run);
   RC_ASSERT(tools::ViolatedBy(run) == "");
 }
 
