@@ -4,6 +4,7 @@
 #include <filesystem>
 #include <stdexcept>
 #include <utility>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/text.h"
@@ -78,8 +79,8 @@ std::optional<scenarios::SeedFile> RunToReplay(const std::string& protocol, cons
   if (path.empty()) return std::nullopt;
   absl::StatusOr<scenarios::SeedFile> file = scenarios::ReadSeedFile(path);
   if (!file.ok()) throw std::invalid_argument(absl::StrCat(failed_property::kVariable, ": ", file.status().message()));
-  const absl::StatusOr<scenarios::LoadedScenario> own =
-      scenarios::LoadScenario(scenario, {"cluster.protocol=" + protocol});
+  const std::vector<std::string> sets{"cluster.protocol=" + protocol};
+  const absl::StatusOr<scenarios::LoadedScenario> own = scenarios::LoadScenario(scenario, sets);
   if (!own.ok() || own->plan.name != file->name() || protocol != file->scenario().cluster().protocol())
     return std::nullopt;
   return *std::move(file);
