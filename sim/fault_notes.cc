@@ -47,7 +47,9 @@ void NoteFault(const Plan& plan, std::size_t place, const WindowCounts& counts, 
   const auto note = [&](const char* field, const std::string& text) {
     notes.push_back({absl::StrCat("faults[", place, "].", field), fault.kind + " " + text, true});
   };
-  const auto storm_end = [&] { return "the storm ended at " + core::FormatDuration(plan.storm) + " (run.duration)"; };
+  const auto storm_end = [&] {
+    return "the fault phase ended at " + core::FormatDuration(plan.storm) + " (run.duration)";
+  };
   if (counts.begun == 0) {
     if (engine.settling()) note(fault.when ? "when" : fault.at ? "at" : "every", "never began before " + storm_end());
     return;

@@ -34,7 +34,7 @@ struct PromiseCounts;
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
 // The explanation for a monitor that was active but made no check.
-inline constexpr std::string_view kJudgedNothing = "it judged nothing";
+inline constexpr std::string_view kJudgedNothing = "it made no check";
 
 struct MonitorReport {
   std::string name;

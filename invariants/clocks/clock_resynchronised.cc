@@ -83,7 +83,7 @@ void TellEnd(Story& story, bool takes_it_back) {
 void Accepted(Story& story) { TellEnd(story, false); }
 void Rejected(Story& story) { TellEnd(story, true); }
 REGISTER_INVARIANT("clock-resynchronised", ClockResynchronised,
-                   "at the end, each node of the healed core has recent answers from a majority and is synchronised",
+                   "at the end, each healed node has recent answers from a majority and is synchronised",
                    "RFC 5905, §11.2.1 and §13, with a time bound", facts::ClockStarted, facts::TimeHeard,
                    facts::TimeClaimed, facts::ClockUnsynchronised, facts::InCore, facts::Closing, facts::TimeToSettle);
 

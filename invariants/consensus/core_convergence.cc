@@ -61,7 +61,7 @@ struct CoreConvergence {
   Ruling Judge(core::NodeId node, const LogViews& logs) {
     if (applied[node] < owed) {
       const std::string problem = core::Texts(node, " has applied up to ", applied[node],
-                                              ", another node of the core was at ", owed, " long before the end");
+                                              ", another healed node was at ", owed, " long before the end");
       if (applied[node] <= at_closing[node]) return JudgeUnconverged(settle, problem);
       return JudgeSlow(settle, problem, owed.value - applied[node].value, applied[node].value - at_closing[node].value);
     }
@@ -91,7 +91,7 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("core-convergence", CoreConvergence,
-                   "at the end, all nodes of the core hold and have applied every entry that one applied well before",
+                   "at the end, all healed nodes hold and have applied every entry that one applied well before",
                    "Raft, §5.3: the leader brings every follower up to date", facts::EntryApplied,
                    facts::SnapshotRestored, facts::Crashed, facts::InCore, facts::Closing, facts::TimeToSettle);
 

@@ -55,7 +55,7 @@ constexpr core::Membership kUnderWay{0b111, 0b011, 0b100, 0};
 void Accepted(Story& story) { TellChange(story, kUnderWay.Settled()); }
 void Rejected(Story& story) { TellChange(story, kUnderWay); }
 REGISTER_INVARIANT("membership-settles", MembershipSettles,
-                   "at the end, no membership change is in progress in the healed core", "Raft, §6",
+                   "at the end, no membership change is in progress among the healed nodes", "Raft, §6",
                    facts::MembershipAdopted, facts::InCore, facts::TimeToSettle);
 
 }  // namespace

@@ -90,7 +90,7 @@ void Tell(Story& story, std::uint32_t leader) {
 void Accepted(Story& story) { Tell(story, 0); }
 void Rejected(Story& story) { Tell(story, 1); }
 REGISTER_INVARIANT("one-leader-followed", OneLeaderFollowed,
-                   "near the end, all members of the healed core follow the same leader in the same epoch",
+                   "near the end, all healed members follow the same leader in the same epoch",
                    "Raft, §5.2 and §5.6 (availability under the timing requirement)", facts::LeaderFollowed,
                    facts::EpochEntered, facts::Crashed, facts::InCore, facts::Closing, facts::TimeToSettle);
 

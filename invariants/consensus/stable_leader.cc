@@ -29,7 +29,7 @@ struct StableLeader {
   core::List<core::NodeId> healed;
   std::optional<Leadership> current;  // elected since the last request
   NodeSet replaced;                   // as leaders, since the last request
-  static constexpr std::string_view kNoOccasion = "no core was healed on a timely network";
+  static constexpr std::string_view kNoOccasion = "no nodes were healed on a timely network";
 
   Ruling On(core::NodeId, const facts::EpochEntered& f) {
     if (!timely) last_of_storm = std::max(last_of_storm, f.epoch);
@@ -93,7 +93,7 @@ void Elect(Story& story, std::uint64_t leaders) {
 void Accepted(Story& story) { Elect(story, 2); }
 void Rejected(Story& story) { Elect(story, 3); }
 REGISTER_INVARIANT("stable-leader", StableLeader,
-                   "a healed, idle core on a timely network does not keep replacing a leader that all nodes follow",
+                   "healed, idle nodes on a timely network do not keep replacing a leader that all nodes follow",
                    "Raft, §5.2 and §5.6 (a steady leader under the timing requirement)", facts::EpochEntered,
                    facts::LeaderElected, facts::LeaderFollowed, facts::InCore, facts::Timely, facts::LateRequest,
                    facts::SpanCarried, facts::Crashed);

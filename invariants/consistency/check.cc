@@ -88,7 +88,7 @@ class OperationCheck {
     const bool tokens = model_.kind == ModelKind::kLock;
     return Refused(o.line, "value",
                    Words("want ", what, ", got ", history_.values.Text(value),
-                         tokens ? "; locks without tokens are judged by the model mutex" : ""));
+                         tokens ? "; locks without tokens are checked by the model mutex" : ""));
   }
   const History& history_;
   const Model& model_;
@@ -144,7 +144,7 @@ absl::Status CheckUnique(const History& history, Consistency consistency) {
     if (o.function != Function::kWrite || IsVoid(o)) continue;
     if (o.argument == kNull) {
       return Refused(o.line, "value",
-                     Words(Describe(consistency).name, " cannot be judged if a write stores ",
+                     Words(Describe(consistency).name, " cannot be checked if a write stores ",
                            history.values.Text(kNull), ", the initial value"));
     }
     const auto [at, first] = writers.emplace(std::pair(o.key, o.argument), o.line);
@@ -152,7 +152,7 @@ absl::Status CheckUnique(const History& history, Consistency consistency) {
     return Refused(
         o.line, "value",
         Words(history.values.Text(o.argument), " was written ", OfKey(history, o), "by line ", at->second, " already; ",
-              Describe(consistency).name, " can be judged only if each value is written once"));
+              Describe(consistency).name, " can be checked only if each value is written once"));
   }
   return absl::OkStatus();
 }
@@ -336,22 +336,22 @@ absl::Status Validate(const History& history, const Model& model, Consistency co
   const bool linearizable = consistency == Consistency::kLinearizable;
   const ConsistencyName* guarantee = GuaranteeOf(model);
   if (guarantee != nullptr && guarantee->consistency != consistency)
-    return absl::InvalidArgumentError(Words("the model ", model.name, " is judged by ", guarantee->name, " only"));
+    return absl::InvalidArgumentError(Words("the model ", model.name, " is checked by ", guarantee->name, " only"));
   for (const Model& other : CoordinationModels()) {
     if (GuaranteeOf(other)->consistency == consistency && other.kind != model.kind)
       return absl::InvalidArgumentError(
-          Words(Describe(consistency).name, " can be judged for the model ", other.name, " only"));
+          Words(Describe(consistency).name, " can be checked for the model ", other.name, " only"));
   }
   const bool is_isolation = consistency > Consistency::kStreamOrder;
   if (is_isolation != HasTransactions(model)) {
     return absl::InvalidArgumentError(
-        is_isolation ? Words(Describe(consistency).name, " can be judged for transactions only")
-                     : Words("transactions are judged by an isolation level such as serializable, not by ",
+        is_isolation ? Words(Describe(consistency).name, " can be checked for transactions only")
+                     : Words("transactions are checked by an isolation level such as serializable, not by ",
                              Describe(consistency).name));
   }
   if (!linearizable && !is_isolation && guarantee == nullptr && model.kind != ModelKind::kRegister) {
     return absl::InvalidArgumentError(Words(Describe(consistency).name,
-                                            " can be judged for the model register only; for ", model.name,
+                                            " can be checked for the model register only; for ", model.name,
                                             ", use linearizable"));
   }
   if (absl::Status status = CheckInitial(history, model); !status.ok()) return status;

@@ -162,7 +162,7 @@ std::string ProblemOf(const History& history, const Step& step, Function writes)
   if (step.function != writes)
     return Words("want steps that read or ", NameOf(writes), ", got ", NameOf(step.function));
   if (step.value != kNull) return "";
-  return Words("isolation cannot be judged if a step stores ", history.values.Text(kNull), ", the initial value");
+  return Words("isolation cannot be checked if a step stores ", history.values.Text(kNull), ", the initial value");
 }
 
 }  // namespace
@@ -185,7 +185,7 @@ absl::Status ValidateTransactions(const History& history, const Model& model) {
     return Refused(history.operations[repeated->first.transaction].line, "value",
                    Words(history.values.Text(history.steps[repeated->first.step].value), " was written to key ",
                          history.keys[key], " by line ", history.operations[repeated->second.transaction].line,
-                         " already; isolation can be judged only if each value is written to a key once"));
+                         " already; isolation can be checked only if each value is written to a key once"));
   }
   return absl::OkStatus();
 }

@@ -40,7 +40,7 @@ void Rejected(Story& story) {
   story(0, facts::InCore{});
   story.AtEnd();
 }
-REGISTER_INVARIANT("sagas-end", SagasEnd, "after the storm, every saga completes or is compensated",
+REGISTER_INVARIANT("sagas-end", SagasEnd, "after the fault phase, every saga completes or is compensated",
                    "Garcia-Molina & Salem, Sagas, §4 and §5, with a time bound", facts::SagaBegun, facts::SagaEnded,
                    facts::OrchestratorRecovered, facts::TimeToSettle, facts::InCore);
 

@@ -38,7 +38,7 @@ void Accepted(Story& story) {
   story(0, facts::SessionEnded{2, StoryId(3), 1});
   story.AtEnd();
 }
-REGISTER_INVARIANT("sessions-end", SessionsEnd, "after the storm, every session is closed or expires",
+REGISTER_INVARIANT("sessions-end", SessionsEnd, "after the fault phase, every session is closed or expires",
                    "Burrows, The Chubby lock service, §2.8, with a time bound", facts::SessionRenewed,
                    facts::SessionEnded, facts::TimeToSettle, facts::InCore);
 

@@ -62,11 +62,12 @@ void Rejected(Story& story) {
   story(1, facts::InCore{});
   story.AtEnd();
 }
-REGISTER_INVARIANT("transactions-end", TransactionsEnd,
-                   "after the storm, no transaction is in doubt or holds a lock, and every commit record is released",
-                   "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §7.3 (AC5), with a time bound",
-                   facts::TransactionPrepared, facts::TransactionFinished, facts::ParticipantRecovered,
-                   facts::CommitRecorded, facts::CommitForgotten, facts::Crashed, facts::TimeToSettle, facts::InCore);
+REGISTER_INVARIANT(
+    "transactions-end", TransactionsEnd,
+    "after the fault phase, no transaction is in doubt or holds a lock, and every commit record is released",
+    "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §7.3 (AC5), with a time bound",
+    facts::TransactionPrepared, facts::TransactionFinished, facts::ParticipantRecovered, facts::CommitRecorded,
+    facts::CommitForgotten, facts::Crashed, facts::TimeToSettle, facts::InCore);
 
 }  // namespace
 }  // namespace invariants::transactions_end

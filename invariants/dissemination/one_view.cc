@@ -71,7 +71,7 @@ void Rejected(Story& story) {
   Begin(story);
   story.AtEnd();
 }
-REGISTER_INVARIANT("one-view", OneView, "after the storm, all members of the healed core install a common view",
+REGISTER_INVARIANT("one-view", OneView, "after the fault phase, all healed members install a common view",
                    "Chockler, Keidar & Vitenberg, Group communication specifications (Membership Precision)",
                    facts::ViewInstalled, facts::InCore, facts::TimeToSettle);
 

@@ -124,7 +124,7 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("quiescence", Quiescence,
-                   "once updates stop, no node of the core keeps sending an update that the receiver already knows",
+                   "once updates stop, no healed node keeps sending an update that the receiver already knows",
                    "Aguilera, Chen & Toueg, Heartbeat: A timeout-free failure detector for quiescent reliable "
                    "communication; Demers et al., Epidemic algorithms, §1.4",
                    facts::InCore, facts::Closing, facts::UpdateKnown, facts::UpdateAcknowledged, facts::UpdateRepeated,

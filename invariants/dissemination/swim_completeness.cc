@@ -127,12 +127,11 @@ void TellEnd(Story& story, core::Incarnation last, facts::MemberStatus of_the_de
 }
 void Accepted(Story& story) { TellEnd(story, {1}, kDead); }
 void Rejected(Story& story) { TellEnd(story, {1}, kSuspect); }
-REGISTER_INVARIANT(
-    "swim-completeness", SwimCompleteness,
-    "at the end, each node of the core sees the rest of the core as alive and down members as dead or left",
-    "Das, Gupta & Motivala, SWIM, §2 (strong completeness) and §4.2 (refutation)", facts::ViewRecovered,
-    facts::IncarnationTaken, facts::MemberSeen, facts::Crashed, facts::Halted, facts::InCore, facts::Closing,
-    facts::TimeToSettle);
+REGISTER_INVARIANT("swim-completeness", SwimCompleteness,
+                   "at the end, each healed node sees the other healed nodes as alive and down members as dead or left",
+                   "Das, Gupta & Motivala, SWIM, §2 (strong completeness) and §4.2 (refutation)", facts::ViewRecovered,
+                   facts::IncarnationTaken, facts::MemberSeen, facts::Crashed, facts::Halted, facts::InCore,
+                   facts::Closing, facts::TimeToSettle);
 
 }  // namespace
 }  // namespace invariants::swim_completeness

@@ -12,7 +12,7 @@ namespace {
 
 struct SwimNoFalseSuspicion {
   static constexpr Traits kTraits = kBackstop;
-  static constexpr std::string_view kNoOccasion = "no core was healed on a timely network for long enough";
+  static constexpr std::string_view kNoOccasion = "no nodes were healed on a timely network for long enough";
 
   NodeSet healed;
   bool has_time{};  // for the last probes of the storm to end
@@ -40,7 +40,7 @@ struct SwimNoFalseSuspicion {
   }
   Ruling On(core::NodeId node, const facts::MemberAccused& f) const {
     if (!checks || !healed.Contains(node) || !healed.Contains(f.member)) return Ruling::Noted();
-    return Ruling::Broken(node, " accuses ", f.member, ", although no fault has affected either since the storm");
+    return Ruling::Broken(node, " accuses ", f.member, ", although no fault has affected either since the fault phase");
   }
 };
 
@@ -55,7 +55,7 @@ void Accuse(Story& story, std::uint32_t member) {
 void Accepted(Story& story) { Accuse(story, 2); }
 void Rejected(Story& story) { Accuse(story, 1); }
 REGISTER_INVARIANT("swim-no-false-suspicion", SwimNoFalseSuspicion,
-                   "near the end, no member of a healed core on a timely network accuses another",
+                   "near the end, no healed member on a timely network accuses another",
                    "Das, Gupta & Motivala, SWIM, §3.1 (false positives come from lost or late packets)",
                    facts::TimeToSettle, facts::InCore, facts::Timely, facts::Closing, facts::MemberAnswered,
                    facts::MemberAccused);

@@ -59,9 +59,8 @@ void TellRound(Story& story, std::uint32_t who) {
 void Accepted(Story& story) { TellRound(story, 1); }
 void Rejected(Story& story) { TellRound(story, 0); }
 REGISTER_INVARIANT("swim-probes-answered", SwimProbesAnswered,
-                   "near the end, each member of the healed core answers another node's probe",
-                   "Das, Gupta & Motivala, SWIM, §3.1", facts::MemberAnswered, facts::InCore, facts::Closing,
-                   facts::TimeToSettle);
+                   "near the end, each healed member answers another node's probe", "Das, Gupta & Motivala, SWIM, §3.1",
+                   facts::MemberAnswered, facts::InCore, facts::Closing, facts::TimeToSettle);
 
 }  // namespace
 }  // namespace invariants::swim_probes_answered

@@ -77,7 +77,7 @@ struct UpdatesSpread {
     return JudgeUnconverged(
         settle, core::Text(node) + " does not know " + Name(first) +
                     (acknowledged.Contains(first) ? ", which a client was told is safe"
-                                                  : ", which another node of the core knew long before the end"));
+                                                  : ", which another healed node knew long before the end"));
   }
 };
 
@@ -101,7 +101,7 @@ void Rejected(Story& story) {
   story.AtEnd();
 }
 REGISTER_INVARIANT("updates-spread", UpdatesSpread,
-                   "at the end, all nodes of the core know every update acknowledged or known in the core well before",
+                   "at the end, all healed nodes know every update acknowledged or known to one of them well before",
                    "Demers et al., Epidemic algorithms, §1.3: anti-entropy reaches every site", facts::UpdatesRecovered,
                    facts::UpdateKnown, facts::UpdateAcknowledged, facts::InCore, facts::Closing, facts::TimeToSettle);
 

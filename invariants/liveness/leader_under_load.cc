@@ -9,7 +9,8 @@ namespace {
 
 struct LeaderUnderLoad {
   static constexpr Traits kTraits = kBackstop;
-  static constexpr std::string_view kNoOccasion = "no calm part of the storm had a leader that all nodes followed";
+  static constexpr std::string_view kNoOccasion =
+      "no calm part of the fault phase had a leader that all nodes followed";
   // An operator's last order may take effect late, and a leader may have run out of time during the last fault.
   static constexpr std::uint32_t kExcused = 2;
 

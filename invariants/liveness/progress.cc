@@ -28,10 +28,10 @@ struct Progress {
   std::vector<Ruling> AtEnd() {
     std::vector<Ruling> rulings;
     for (const auto& [client, done] : answered) {
-      if (!done) rulings.push_back(JudgeWaiting(settle, "clients", "a client got no answer after the storm"));
+      if (!done) rulings.push_back(JudgeWaiting(settle, "clients", "a client got no answer after the fault phase"));
     }
     if (answered.size() < settle.clients)
-      rulings.push_back(JudgeWaiting(settle, "clients", "a client sent no request after the storm"));
+      rulings.push_back(JudgeWaiting(settle, "clients", "a client sent no request after the fault phase"));
     return rulings;
   }
 };
@@ -45,7 +45,7 @@ void Rejected(Story& story) {
   story(5, facts::ProbeSent{});
   story.AtEnd();
 }
-REGISTER_INVARIANT("progress", Progress, "after the storm, every client's request is answered",
+REGISTER_INVARIANT("progress", Progress, "after the fault phase, every client's request is answered",
                    "Raft, §5.6 and Figure 3 (availability under the timing requirement)", facts::ProbeSent,
                    facts::ProbeAnswered, facts::TimeToSettle);
 

@@ -14,7 +14,8 @@ namespace {
 
 struct ServedShare {
   static constexpr Traits kTraits = kBackstop;
-  static constexpr std::string_view kNoOccasion = "no calm part of the storm had enough requests of patient clients";
+  static constexpr std::string_view kNoOccasion =
+      "no calm part of the fault phase had enough requests of patient clients";
   static constexpr std::uint32_t kPoorPeriods = 3;
   // Each client may try every node before it finds one that serves it. It then stays there.
   static constexpr std::uint64_t kAttemptsPerNode = 2;

@@ -25,7 +25,7 @@ struct Availability {
     constexpr std::uint32_t kPerMille = 1'000'000;
     return Ruling::Broken("the cluster was available for " +
                           core::FormatPartsPerBillion(f.available_per_billion / kPerMille * kPerMille) +
-                          " of the storm, which is less than expect.availability demands");
+                          " of the fault phase, which is less than expect.availability demands");
   }
 };
 

@@ -395,8 +395,8 @@ void Resolver::ReadSign(const std::string& path, std::vector<core::Parameter>& p
 
 void Resolver::CheckWindows(const std::string& path, const sim::Plan& plan, const sim::FaultPlan& fault) {
   if (fault.at && *fault.at > plan.storm) {
-    Problem(path + ".at",
-            core::FormatDuration(*fault.at) + " is after the storm, which lasts " + core::FormatDuration(plan.storm));
+    Problem(path + ".at", core::FormatDuration(*fault.at) + " is after the fault phase, which lasts " +
+                              core::FormatDuration(plan.storm));
   }
   if (fault.every) CheckWindowCount(path + ".every", plan.storm, *fault.every);
 }
@@ -404,7 +404,7 @@ void Resolver::CheckWindows(const std::string& path, const sim::Plan& plan, cons
 void Resolver::CheckWindowCount(const std::string& path, Duration storm, const sim::Latency& every) {
   const Duration step = std::max(every.min, Duration(1));
   if (static_cast<std::uint64_t>(storm / step) <= kMostWindows) return;
-  Problem(path, "want at most 100000 windows in a storm of " + core::FormatDuration(storm) + ", so at least " +
+  Problem(path, "want at most 100000 windows in a fault phase of " + core::FormatDuration(storm) + ", so at least " +
                     core::FormatDuration(storm / kMostWindows) + ", got " + core::FormatDuration(every.min));
 }
 
@@ -494,7 +494,7 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
   if (from.without_size() > kMostNames) return Problem("expect.without", "want at most 100 names");
   to.without.assign(from.without().begin(), from.without().end());
   if (std::ranges::count(to.without, from.violates()) > 0)
-    Problem("expect.without", "\"" + from.violates() + "\" is expected to be violated, so it must be judged");
+    Problem("expect.without", "\"" + from.violates() + "\" is expected to be violated, so it must be checked");
   ReadPlainFields(*this, "expect", from, {}, to);
   const auto check = [&](const std::string& field, const auto& gaps) {
     if (gaps.size() > kMostNames) return Problem(field, "want at most 100 gaps");

@@ -188,7 +188,7 @@ class Reader {
     to.monitor = from.monitor();
     const bool names_one = !to.monitor.empty();
     if (names_one != (to.verdict == sim::Outcome::kViolated))
-      Problem("expected.monitor", "want the violated monitor exactly if the verdict is violated");
+      Problem("expected.monitor", "want the violated invariant exactly if the verdict is violated");
     if (names_one) Value("expected.event", from.event(), core::ParseCount, to.event);
     to.explanation = from.explanation();
     to.signature = from.signature();

@@ -29,7 +29,7 @@ std::string SummaryOfLoad(const faultline::scenarios::SeedFile& file) {
     return absl::StrCat(count, " ", noun, count == 1 ? "" : "s");
   };
   const faultline::scenarios::Traces& traces = file.scenario().traces();
-  if (file.has_requests()) return counted(file.requests().request_size(), "request") + " during the storm";
+  if (file.has_requests()) return counted(file.requests().request_size(), "request") + " during the fault phase";
   if (!file.scenario().has_traces()) return "";
   std::string text = "spans";
   for (const auto& tier : traces.tiers()) absl::StrAppend(&text, text == "spans" ? " through " : ", ", tier.name());

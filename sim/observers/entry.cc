@@ -82,7 +82,7 @@ std::string TextOf(const Entry& entry) {
     case Kind::kRevised:
       return Texts(node, " gets ") + content;
     case Kind::kStormEnds:
-      return "the storm is over, the core is" + (content.empty() ? "" : " " + content);
+      return "the fault phase is over, the healed nodes are" + (content.empty() ? "" : " " + content);
   }
   return content;
 }

@@ -98,7 +98,7 @@ TEST(Refused, ValueOfTheWrongType) {
   EXPECT_EQ(Refusal("p0: w(x,1)", "kv-append"), "line 1: value: want a string, got 1");
   EXPECT_EQ(Refusal("p0: r(x)=null", "kv-append"), "");
   EXPECT_EQ(Refusal("p0: acquire(x)=null", "lock"),
-            "line 1: value: want a token, an integer, got null; locks without tokens are judged by the model mutex");
+            "line 1: value: want a token, an integer, got null; locks without tokens are checked by the model mutex");
   EXPECT_EQ(Refusal("p0: acquire(x)=null", "mutex"), "");
   EXPECT_EQ(Refusal("p0: r(x)=1", "set"), "line 1: value: want a list, got 1");
   EXPECT_EQ(Refusal("p0: r(x)=1", "list-append"), "line 1: value: want a list, got 1");
@@ -109,12 +109,12 @@ TEST(Refused, RepeatedValueWhenValuesMustBeUnique) {
   EXPECT_EQ(Refusal(kTwice, "register"), "");
   EXPECT_EQ(
       Refusal(kTwice, "register", Consistency::kCausal),
-      "line 2: value: 1 was written to x by line 1 already; causal can be judged only if each value is written once");
+      "line 2: value: 1 was written to x by line 1 already; causal can be checked only if each value is written once");
   EXPECT_EQ(Refusal("p0: w(x,1) w(y,1)", "register", Consistency::kCausal), "");
   EXPECT_EQ(Refusal("p0: w(x,1)! w(x,1)", "register", Consistency::kCausal), "");
   EXPECT_EQ(Refusal("p0: w(x,null)", "register"), "");
   EXPECT_EQ(Refusal("p0: w(x,null)", "register", Consistency::kSequential),
-            "line 1: value: sequential cannot be judged if a write stores null, the initial value");
+            "line 1: value: sequential cannot be checked if a write stores null, the initial value");
 }
 
 TEST(Refused, InitialValueThatTheModelCannotHave) {
@@ -141,12 +141,12 @@ TEST(Refused, WriteOfTheInitialValueWhenValuesMustBeUnique) {
       {.function = Function::kWrite, .argument = history.values.Integer(0), .returned = 1, .line = 1}};
   EXPECT_EQ(Refusal(history, "register"), "");
   EXPECT_EQ(Refusal(history, "register", Consistency::kCausal),
-            "line 1: value: causal cannot be judged if a write stores 0, the initial value");
+            "line 1: value: causal cannot be checked if a write stores 0, the initial value");
 }
 
 TEST(Refused, CausalConsistencyOfANonRegisterModel) {
   EXPECT_EQ(Refusal("p0: enqueue(x,1)", "queue", Consistency::kCausal),
-            "causal can be judged for the model register only; for queue, use linearizable");
+            "causal can be checked for the model register only; for queue, use linearizable");
 }
 
 TEST(Refused, ContradictoryTimes) {

@@ -1583,7 +1583,7 @@ TEST(TimeToSettle, DecidesWhetherAWaitIsAViolation) {
          story(6, Emitted(1));
          story(0, facts::InCore{});
        }},
-      {"progress", "a client got no answer after the storm", "clients",
+      {"progress", "a client got no answer after the fault phase", "clients",
        [](Story& story) { story(5, facts::ProbeSent{}); }}};
   for (const Case& one : cases) {
     for (const bool enough : {true, false}) {

@@ -51,7 +51,7 @@ Plan Replaying(Plan plan, std::vector<SentRequest> sent) {
 std::map<std::string, std::string> Asked(const Report& report) {
   std::map<std::string, std::string> asked;
   for (const std::string& line : report.recording) {
-    if (line.find("the storm is over") != std::string::npos) break;
+    if (line.find("the fault phase is over") != std::string::npos) break;
     const std::size_t verb = line.find(" asks ");
     if (verb == std::string::npos) continue;
     const std::size_t who = line.rfind(' ', verb - 1) + 1;

@@ -194,7 +194,7 @@ TEST(Triggered, EachOccurrenceBeginsOneWindowOfARecurringFault) {
   plan.faults[0].every = Latency::Uniform(10ms, 10ms);
   const Played played = Play(plan);
   ASSERT_GE(played.windows.size(), 10U);
-  ASSERT_EQ(played.log.elected.size(), played.windows.size() + 1) << "the last election is after the storm";
+  ASSERT_EQ(played.log.elected.size(), played.windows.size() + 1) << "the last election is after the fault phase";
   for (std::size_t i = 0; i < played.windows.size(); ++i)
     EXPECT_EQ(played.windows[i].begin, played.log.elected[i].first);
 

@@ -68,7 +68,7 @@ TEST_F(Causes, AnInvariantWithoutChecksIsListedWithTheReason) {
   EXPECT_EQ(result.code, kInconclusive);
   EXPECT_THAT(result.out, HasSubstr("  context-causality            inconclusive  judged 0  not applicable: no "
                                     "application calls another one\n"));
-  EXPECT_THAT(result.out, HasSubstr("  leader-completeness          no occasion   judged 0  no leader was elected "
+  EXPECT_THAT(result.out, HasSubstr("  leader-completeness          not exercised   judged 0  no leader was elected "
                                     "after something had been committed\n"));
 }
 

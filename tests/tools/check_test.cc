@@ -275,7 +275,7 @@ TEST(Check, AWeakerConsistencyHoldsWhereAStrongerOneDoes) {
   EXPECT_EQ(all.code, 0) << all.out;
   EXPECT_THAT(all.out, AllOf(HasSubstr("read-your-writes     holds  judged 5 of 5 operations, 2 processes, 1 key: "
                                        "linearizable implies it\n"),
-                             Not(HasSubstr("unjudged"))));
+                             Not(HasSubstr("unchecked"))));
   const Result json = Faultline("check " + Shipped("written_twice") + " --consistency all --format json");
   EXPECT_EQ(json.code, 0);
   EXPECT_THAT(json.out, HasSubstr(R"("consistency":"causal","verdict":"holds","reason":"linearizable implies it",)"));

@@ -169,7 +169,7 @@ TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   const Result result = Faultline(kCollectors);
   EXPECT_EQ(result.code, 0) << result.out;
   EXPECT_TRUE(Matches(result.out, "  recovery timeout", " +300.000 ms +200.000 ms")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  of the storm", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  of the fault phase", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9 ]+[.][0-9] +[0-9 ]+[.][0-9]")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  stored by all the core", " +[0-9 ]+")) << result.out;

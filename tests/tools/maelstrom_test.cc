@@ -163,7 +163,7 @@ struct Script {
     story.AtEnd();
     if (!monitor->violation.empty()) return "violated";
     if (!monitor->undecided.empty()) return monitor->undecided;
-    return monitor->judged > 0 ? "holds" : "unjudged";
+    return monitor->judged > 0 ? "holds" : "unchecked";
   }
 
   std::unique_ptr<invariants::Monitor> monitor;
@@ -175,7 +175,7 @@ TEST(EventualSet, OwesTheElementsThatWereAcknowledgedOrRead) {
   EXPECT_EQ(Script("eventual-set").Add(1).Add(2, {}).Read({}).Heal().Finally({1}), "holds");
   EXPECT_EQ(Script("eventual-set").Add(1).Add(2, {}).Read({2}).Heal().Finally({1}), "violated");
   EXPECT_EQ(Script("eventual-set").Add(1, Outcome::kRefused).Read({1}).Verdict(), "violated");
-  EXPECT_EQ(Script("eventual-set").Heal().Finally({}), "unjudged");
+  EXPECT_EQ(Script("eventual-set").Heal().Finally({}), "unchecked");
 }
 
 TEST(EventualSet, ALossNeedsHealedNodesAQuietTimeAndAFinalRead) {
@@ -204,7 +204,7 @@ TEST(CasLinearizability, AMismatchIsAnObservationAndARefusalIsNot) {
   EXPECT_EQ(after_write(Outcome::kMismatch), "violated");
   EXPECT_EQ(after_write(Outcome::kRefused), "holds");
   EXPECT_EQ(Script("cas-linearizability").Do(Function::kWrite, 1, {}).Read({}).Read({1}).Verdict(), "holds");
-  EXPECT_EQ(Script("cas-linearizability").Do(Function::kWrite, 1, {}).Verdict(), "unjudged");
+  EXPECT_EQ(Script("cas-linearizability").Do(Function::kWrite, 1, {}).Verdict(), "unchecked");
 }
 
 }  // namespace

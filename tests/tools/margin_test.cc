@@ -320,7 +320,7 @@ TEST_F(MarginCommandTest, ZeroChecksExitWithTwo) {
   options_.sets = {"cluster.protocol=idle"};
   const Result result = Run("cluster.nodes=2..10");
   EXPECT_EQ(result.code, kInconclusive);
-  EXPECT_THAT(result.out, HasSubstr("  idle  judged nothing at any value\n"));
+  EXPECT_THAT(result.out, HasSubstr("  idle  checked nothing at any value\n"));
   EXPECT_THAT(result.out, Not(HasSubstr("replay")));
 }
 

@@ -65,7 +65,7 @@ TEST_F(Night, ALimitOnLossesIsJudgedWhereTheDrawsLeaveItInReach) {
 TEST_F(Night, ACrashAtATriggerMayRightlyLoseAnApplicationsSpans) {
   Write("a.txtpb", R"(traces { generated { services: 3 every: "300ms" } exporter { give_up: "never" } }
                       run { duration: "10s" } expect { max_dropped: "0%" })");
-  EXPECT_THAT(Exits(0, "fuzz a.txtpb --explore --runs 100"), HasSubstr("expect.max_dropped: not judged"));
+  EXPECT_THAT(Exits(0, "fuzz a.txtpb --explore --runs 100"), HasSubstr("expect.max_dropped: not checked"));
 }
 
 TEST_F(Night, LimitsOnServiceAreJudgedAsTyped) {

@@ -27,7 +27,7 @@ TEST_F(Notes, NameTheField) {
   const std::vector<std::pair<std::string, std::string>> cases{
       {"cluster.nodes=0", "cluster.nodes: 0 means the default"},
       {"workload.clients=0", "workload.clients: 0 means the default"},
-      {"'faults[0].lasts=1h'", "faults[0].lasts: crash was cut short when the storm ended at 3s (run.duration)"},
+      {"'faults[0].lasts=1h'", "faults[0].lasts: crash was cut short when the fault phase ended at 3s (run.duration)"},
       {"'faults[0].at=3s'", "faults[0].at: crash never began"},
       {"'faults[0].targets=all' --set run.keep_quorum=true", "run.keep_quorum: spared victims of faults[0]"},
       {"cluster.network.reorder_delay=1s", "cluster.network.reorder_delay: has no effect"},

@@ -154,12 +154,12 @@ TEST_F(Runs, AMonitorThatAbandonedItsCheckSaysWhy) {
 TEST_F(Runs, AMonitorWithZeroChecksExitsWithTwo) {
   const auto idle = [](const Job& job) {
     sim::Report report = Holds(job);
-    report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it judged nothing"});
+    report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it made no check"});
     return report;
   };
   const Result result = Run(idle, {2, 2});
   EXPECT_EQ(result.code, kInconclusive);
-  EXPECT_THAT(result.out, HasSubstr("never judged"));
+  EXPECT_THAT(result.out, HasSubstr("never checked"));
   EXPECT_EQ(Run(idle, {2, 2}, "expect { holds: \"log-matching\" }").code, kAsExpected);
   EXPECT_EQ(Run(idle, {2, 2}, "expect { holds: \"vote-once\" }").code, kInconclusive);
 }
@@ -175,8 +175,8 @@ TEST_F(Runs, AMonitorWithNothingToCheckPassesUnlessRequiredOrNoFaultHadAnEffect)
   };
   const Result result = Run(quiet, {2, 2});
   EXPECT_EQ(result.code, kAsExpected);
-  EXPECT_THAT(result.out, HasSubstr("  leader-completeness          no occasion   judged 0  nobody was elected\n"));
-  EXPECT_THAT(Run(quiet, {2, 5}).out, HasSubstr("4 without occasion: nobody was elected\n"));
+  EXPECT_THAT(result.out, HasSubstr("  leader-completeness          not exercised   judged 0  nobody was elected\n"));
+  EXPECT_THAT(Run(quiet, {2, 5}).out, HasSubstr("4 not exercised: nobody was elected\n"));
   EXPECT_EQ(Run(quiet, {2, 2}, "expect { holds: \"leader-completeness\" }").code, kInconclusive);
   const std::string crash = "faults { kind: \"crash\" at: \"1s\" lasts: \"1s\" }";
   EXPECT_EQ(Run(quiet, {2, 2}, crash).code, kAsExpected);
@@ -200,7 +200,7 @@ TEST_F(Runs, ARunWithZeroChecksIsInconclusive) {
 TEST_F(Runs, HintsNameInvariantsOfTheScenario) {
   const auto idle = [](const Job& job) {
     sim::Report report = Holds(job);
-    report.monitors.push_back({"progress", sim::Outcome::kInconclusive, 0, "it judged nothing"});
+    report.monitors.push_back({"progress", sim::Outcome::kInconclusive, 0, "it made no check"});
     return report;
   };
   EXPECT_THAT(Run(idle, {2, 2}).out, HasSubstr("`expect { holds: \"log-matching\" }`"));
@@ -222,7 +222,7 @@ TEST_F(Runs, PooledMonitorsNeedChecksInOnlyOneRun) {
   EXPECT_EQ(Run(odd_seeds_judge, {1, 4}, pooled).code, kAsExpected);
   const auto nobody_judges = [](const Job& job) {
     sim::Report report = Holds(job);
-    report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it judged nothing"});
+    report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it made no check"});
     return report;
   };
   EXPECT_EQ(Run(nobody_judges, {1, 4}, pooled).code, kInconclusive);
@@ -245,7 +245,7 @@ TEST_F(Runs, ExcusedProgressPassesAndIsCountedButExcusesNoOtherInvariant) {
     sim::Report report = Holds(job);
     report.halted = 3;
     report.excused = "no majority has an intact disk: n0 n1 n2 (injected)";
-    report.monitors.push_back({"progress", sim::Outcome::kInconclusive, 0, "it judged nothing"});
+    report.monitors.push_back({"progress", sim::Outcome::kInconclusive, 0, "it made no check"});
     return report;
   };
   const auto stuck = [&](const Job& job) {
@@ -255,7 +255,7 @@ TEST_F(Runs, ExcusedProgressPassesAndIsCountedButExcusesNoOtherInvariant) {
   };
   const auto unsafe = [&](const Job& job) {
     sim::Report report = excused(job);
-    report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it judged nothing"});
+    report.monitors.push_back({"vote-once", sim::Outcome::kInconclusive, 0, "it made no check"});
     return report;
   };
   const Result one = Run(excused, {2, 2});

@@ -214,7 +214,7 @@ Judgement Settled(Judgement judgement, const History& history, Consistency consi
   if (judgement.verdict != Verdict::kHolds || (judgement.judged != 0 && !in_vain)) return judgement;
   judgement.judged = 0;
   judgement.verdict = Verdict::kInconclusive;
-  judgement.reason = in_vain ? "no operation succeeded" : "no operation was judged";
+  judgement.reason = in_vain ? "no operation succeeded" : "no operation was checked";
   return judgement;
 }
 
@@ -399,7 +399,7 @@ void CheckSession::ReportUnjudged(Consistency consistency, const std::string& wh
   if (options_.output.json) return Print(UnjudgedJson(name_, model_.name, consistency, why) + "\n");
   std::string name(consistency::Describe(consistency).name);
   name.resize(std::max(name.size(), width_), ' ');
-  Print(name_ + "  " + name + "  " + style_.Doubtful("unjudged") + ": " + why + "\n");
+  Print(name_ + "  " + name + "  " + style_.Doubtful("unchecked") + ": " + why + "\n");
 }
 
 std::string CheckSession::Typed(Consistency consistency, std::uint64_t steps, std::uint64_t bytes) const {
@@ -573,7 +573,7 @@ void DescribeCheck(Command& command) {
       "convergence only if the history has audits.\n"
       "\"ok\":false says that a cas, acquire or release was tried and found another value or lock state.\n"
       "\"ok\":\"refused\" says that it was never tried, as Jepsen's :fail does.\n"
-      "Folders hold the logs of nodes that ran with --facts. They are merged in causal order, and judged by\n"
+      "Folders hold the logs of nodes that ran with --facts. They are merged in causal order, and checked by\n"
       "the safety invariants that need no global clock. The other invariants are named.\n"
       "Exit status: 0 holds, 1 violated, 2 inconclusive (a limit was reached, no operation succeeded, or\n"
       "facts are missing), 3 could not check.\n"

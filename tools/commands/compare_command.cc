@@ -247,7 +247,7 @@ consistency::Judgement JudgeBy(const consistency::History& history, const consis
   }
   if (judgement.judged == 0 && judgement.verdict == consistency::Verdict::kHolds) {
     judgement.verdict = consistency::Verdict::kInconclusive;
-    judgement.reason = "no operation was judged";
+    judgement.reason = "no operation was checked";
   }
   return judgement;
 }
@@ -540,9 +540,10 @@ void DescribeCompare(Command& command) {
       ProgramName() +
       " list consistencies`. If there are collectors, their spans are counted.\n"
       "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
-      "Unavailable is the share of the storm in which attempts kept failing and no caller was served. It is\n"
+      "Unavailable is the share of the fault phase in which attempts kept failing and no caller was served. It is\n"
       "measured as in `run`, and in the same way for every protocol.\n"
-      "Healing is the time from the end of the storm until a new request is committed, and until the whole core\n"
+      "Healing is the time from the end of the fault phase until a new request is committed, and until each healed "
+      "node\n"
       "has applied it.\n"
       "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"
       "A scenario of Collector programs runs beside the model that `import` makes of their --config files, by\n"

@@ -487,7 +487,7 @@ std::vector<TestCase> FuzzSession::TestCases() const {
   std::vector<TestCase> cases;
   for (const auto& [monitor, total] : results_.judged) {
     TestCase test{"fuzz", monitor, "", "", ""};
-    if (total.times == 0) test.skipped = "it judged nothing";
+    if (total.times == 0) test.skipped = "it made no check";
     std::set<std::string> causes;
     for (const auto& [run, finding] : results_.findings) {
       if (finding.monitor != monitor || !causes.insert(finding.cause).second) continue;

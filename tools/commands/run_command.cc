@@ -12,7 +12,6 @@
 #include <optional>
 
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/field_reader.h"
 #include "scenarios/format/file.h"
@@ -149,7 +148,7 @@ class RunSession {
 
   bool text() const { return !options_.output.json; }
   bool many() const { return !seeds_.single(); }
-  bool brief() const { return width_ > 0 && !options_.output.verbose; }
+  bool brief() const { return !options_.output.verbose; }
   void Worsen(int code) { exit_code_ = Worse(exit_code_, code); }
 
   const RunOptions& options_;
@@ -157,7 +156,6 @@ class RunSession {
   const sim::Plan& plan_;
   const SeedRange seeds_;
   const Style style_;
-  const std::size_t width_ = ScreenWidth();
   Progress progress_;
   std::atomic<std::int64_t> reached_ = 0;  // the simulated time of a run in progress
   Exports exports_{options_.exports, OutputsOfRun(options_), experiment_.inputs};
@@ -281,17 +279,11 @@ void RunSession::ShowStory() {
 }
 
 std::string RunSession::StoryOfProtocols() const {
-  constexpr std::size_t kBriefLines = 7;
+  constexpr std::size_t kBriefLines = 12;
   const absl::StatusOr<Explanation> told = Explain(
       experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false, .effects = false});
   if (!told.ok() || !told->story) return "";
-  std::string text =
-      StoryText(*told->story, brief() ? kBriefLines : told->story->most_explained, brief() ? Style{} : style_);
-  if (!brief()) return text;
-  std::string fitted;
-  for (const absl::string_view line : absl::StrSplit(text, '\n', absl::SkipEmpty()))
-    fitted += Fitted(std::string(line), width_) + "\n";
-  return fitted;
+  return StoryText(*told->story, brief() ? kBriefLines : told->story->most_explained, style_);
 }
 
 // A story needs a recording of the whole run. A long run gets its last lines instead.
@@ -316,7 +308,7 @@ void RunSession::ShowViolation() {
   for (std::string& line : tail) {
     constexpr std::size_t kIndent = 4;
     line = WithNodeNames(line, kept_->node_names);
-    if (brief()) line = Fitted(line, std::max(width_, 2 * kIndent) - kIndent);
+    if (const std::size_t width = ScreenWidth(); brief() && width > 2 * kIndent) line = Fitted(line, width - kIndent);
   }
   Print(ViolationText(plan_, *kept_, tail, style_) + story + clients + WholeOutage());
 }
@@ -442,7 +434,7 @@ std::vector<TestCase> RunSession::TestCases() const {
 // Suggests the next command to type.
 void RunSession::PrintNextStep() {
   if (kept_ && !options_.history.empty() && !CheckOptionsOf(experiment_).empty())
-    Print("judge         " + ProgramName() + " check " + ShellQuoted(options_.history) + CheckOptionsOf(experiment_) +
+    Print("check         " + ProgramName() + " check " + ShellQuoted(options_.history) + CheckOptionsOf(experiment_) +
           "\n");
   if (kept_ && kept_->violation) {
     const std::string file = plan_.name + "-" + std::to_string(kept_->seed) + ".seed";
@@ -561,7 +553,8 @@ void DescribeRun(Command& command) {
       .Needs("--margin");
   command.Add("--plot FILE", options.plot, "with --margin: write the values tried and their results as SVG")
       .Needs("--margin");
-  command.AddOutput(options.output, "also print every seed, every fault window, and the scenario that a swarm drew");
+  command.AddOutput(options.output,
+                    "also print each invariant, seed and fault window, and the scenario that a swarm drew");
   command.Then([&] {
     if (options.scenario.empty() && options.protocol.empty()) return absl::InvalidArgumentError("SCENARIO is required");
     if (options.scenario.empty()) options.scenario = "swarm";

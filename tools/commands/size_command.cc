@@ -193,7 +193,7 @@ void DescribeSize(Command& command) {
   AddSizeOptions(command, options, true);
   command.AddOutput(options.output, "print whole paths, and the option for each assumption");
   command.SetFooter(
-      "The answers give the losses of an outage, a peak, a restart or a crash, and the key that cures each.\n"
+      "The answers give the losses of an outage, a peak, a restart or a crash, and the key that fixes each.\n"
       "Exit status: 0 all requirements are met; 1 one is not met; 2 inconclusive.\n"
       "Examples:\n"
       "  faultline size gateway.yaml --rate 5000\n"

@@ -104,8 +104,8 @@ std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   for (const auto& [name, summary, counts, requests, incidents] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
     if (const std::uint64_t untested = SumOf(summary.demands, &TargetTotals::untested); untested > 0)
-      notes.push_back(absl::StrCat("column ", name, ": the faults had no effect, or tested no promise, in ", untested,
-                                   " of ", Count(summary.runs, "run")));
+      notes.push_back(absl::StrCat("column ", name, ": the faults had no effect, or tested no acknowledged write, in ",
+                                   untested, " of ", Count(summary.runs, "run")));
     for (const std::string& unmet : UnmetDemandsText(summary.demands))
       notes.push_back(absl::StrCat("column ", name, ": ", unmet));
     if (summary.unfinished == 0) continue;

@@ -204,6 +204,7 @@ void DescribeView(Command& command) {
   AddRunChoice(command, options.run);
   command.AddOutput(options.output);
   command.Then([&] {
+    options.input = FileOfRun(options.input);
     if (no_odds) options.odds = 0;
     options.twin = !no_twin;
     if (!options.events || options.as != "html") return absl::OkStatus();

@@ -87,7 +87,7 @@ class Limits {
     for (const std::string_view name : invariants::NamesWithAny(invariants::kOfLastingDecisions)) {
       if (std::ranges::count(drawn_.plan.holds, name) > 0) continue;
       expect().add_without(std::string(name));
-      notes_.push_back({"traces.tiers", std::string(name) + " is judged only in the seeds that run as typed, since a "
+      notes_.push_back({"traces.tiers", std::string(name) + " is checked only in the seeds that run as typed, since a "
                                                             "sampler forgets its decisions in a crash"});
     }
   }
@@ -101,7 +101,7 @@ class Limits {
     for (const std::string_view name : invariants::NamesWithAny(traits)) expect().add_without(std::string(name));
   }
   void Note(const char* field) {
-    notes_.push_back({field, "not judged where drawn faults put it out of reach; one seed in ten runs as typed"});
+    notes_.push_back({field, "not checked where drawn faults put it out of reach; one seed in ten runs as typed"});
   }
 
   const scenarios::LoadedScenario& drawn_;

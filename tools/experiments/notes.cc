@@ -19,7 +19,7 @@ namespace {
 
 sim::Note RecordingNote(const Experiment& experiment) {
   const auto length = std::chrono::ceil<std::chrono::seconds>(collector::ReplayLength(*experiment.traffic));
-  return {"run.duration", absl::StrCat("the storm lasts ", core::FormatDuration(length),
+  return {"run.duration", absl::StrCat("the fault phase lasts ", core::FormatDuration(length),
                                        ", as long as the recording; traces.speed replays it faster")};
 }
 

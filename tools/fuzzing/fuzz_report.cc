@@ -119,7 +119,7 @@ std::string CoverageText(const FuzzResults& results, const Style& style, bool ve
   for (const auto& [name, total] : results.struck) {
     if (total.effects == 0) harmless.insert(name);
   }
-  std::string text = "  judged      " + Grouped(results.judged.size() - unjudged.size()) + " of " +
+  std::string text = "  checked     " + Grouped(results.judged.size() - unjudged.size()) + " of " +
                      Grouped(results.judged.size()) + " invariants" +
                      (unjudged.empty() ? "" : style.Doubtful("  never:" + Names(unjudged))) + "\n";
   text += "  faults      " + Grouped(results.struck.size() - harmless.size()) + " of " +

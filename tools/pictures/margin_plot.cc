@@ -46,7 +46,7 @@ std::string VerdictOf(const MarginRange& range, const Margin& margin) {
            (margin.holds_again_at ? ", not monotone" : "");
   if (margin.holds_at)
     return ViolatedRuns(margin.held) + (range.downward ? " down to " : " up to ") + range.Text(*margin.holds_at);
-  return margin.inconclusive_at ? "inconclusive" : "judged nothing";
+  return margin.inconclusive_at ? "inconclusive" : "checked nothing";
 }
 
 std::string RowOf(const std::string& name, const MarginRange& range, const Margin& margin,

@@ -13,7 +13,7 @@ namespace {
 
 std::string WhyLeftOut(const OperationLog::Turn& turn) {
   using Fate = OperationLog::Fate;
-  if (turn.fate == Fate::kSkipped) return "the storm ended first; raise run.duration, or shorten `lasts`";
+  if (turn.fate == Fate::kSkipped) return "the fault phase ended first; raise run.duration, or shorten `lasts`";
   if (turn.fate == Fate::kUndeclared) return "only another program has it";
   if (turn.fate == Fate::kGivenUp) return turn.error;
   return turn.is_after_test ? "the test ended first" : "";

@@ -117,7 +117,7 @@ class AnswersPage {
     if (answer.diagnosis.limit) Add("  limit", SettingText(*answer.diagnosis.limit, "not set"));
     if (answer.diagnosis.cure) AddCure(*answer.diagnosis.cure);
     if (is_steady && !answers_.presumed.empty() && answers_.questions > 1)
-      Add("", "All answers below presume this cure.");
+      Add("", "All answers below presume this fix.");
   }
 
   // The arguments are the first rows of the last two answers.
@@ -135,10 +135,10 @@ class AnswersPage {
         cure.stress.amount == 0 ? "" : " for " + AmountText(cure.stress.question, cure.stress.amount);
     const std::string effect =
         cure.changes.empty() ? "" : "with " + Numbers(cure.changes) + ": " + DamageText(cure.sample);
-    if (cure.complete) return Add("  cure" + goal, effect);
+    if (cure.complete) return Add("  fix" + goal, effect);
     const char* const none = cure.lacks_budget ? "not known; a larger --budget seeks one" : "none found";
     const std::string why = cure.obstacle.empty() ? none : "none, since " + cure.obstacle;
-    Add("  cure" + goal, effect.empty() ? why : why + "; " + effect);
+    Add("  fix" + goal, effect.empty() ? why : why + "; " + effect);
   }
 
   // "[1-3,7]"

@@ -212,7 +212,8 @@ class Counter {
 
   void CountPromises(const Demand& demand) {
     if (const auto& counts = report_.promises)
-      Add(demand, counts->kept, counts->kept > 0 ? "" : "the faults tested no promise: " + WhyUntested(*counts));
+      Add(demand, counts->kept,
+          counts->kept > 0 ? "" : "the faults tested no acknowledged write: " + WhyUntested(*counts));
   }
 
   [[nodiscard]] std::string WhyUntested(const sim::PromiseCounts& counts) const {

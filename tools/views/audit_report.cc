@@ -90,7 +90,7 @@ std::string AuditText(const TraceAudit& audit, const OutputOptions& output) {
   }
   if (audit.invalid > 0) {
     absl::StrAppend(&text, "\ninvalid  ", Count(audit.invalid, "span"),
-                    ": an id is zero or has a wrong length; not judged\n");
+                    ": an id is zero or has a wrong length; not checked\n");
   }
   for (std::size_t defect = 0; defect < tracing::kDefectNames.size(); ++defect)
     text += DefectText(defect, audit, output);

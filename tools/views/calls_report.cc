@@ -41,7 +41,7 @@ std::string UnjudgedText(const CallCounts& row) {
 
 std::string CallsLines(const sim::programs::ProgramsReport& report) {
   if (!report.traces || report.traces->calls.empty()) return "";
-  std::vector<std::vector<std::string>> table{{"from", "to", "calls", "judged", "others"}};
+  std::vector<std::vector<std::string>> table{{"from", "to", "calls", "checked", "others"}};
   for (const CallCounts& row : report.traces->calls)
     table.push_back({row.from, row.to, Grouped(row.calls), Grouped(row.judged), UnjudgedText(row)});
   std::string text;

@@ -72,7 +72,7 @@ std::string TotalsText(const DemandTotals& totals, const RepeatCommand& repeat) 
     }
     if (total.untested > 0) {
       absl::StrAppend(&text, "  untested    ", Count(total.untested, "run"), campaign_text::Of(target),
-                      ": the faults had no effect, tested no promise, or let no span arrive\n");
+                      ": the faults had no effect, tested no acknowledged write, or let no span arrive\n");
     }
   }
   if (const std::uint64_t lossless = SumOf(totals, &TargetTotals::lossless); lossless > 0)

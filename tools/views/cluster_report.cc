@@ -39,7 +39,7 @@ std::string ClusterText(const fact_logs::ClusterReport& report, const OutputOpti
   for (const auto& [name, why] : report.not_applied) width = std::max(width, name.size());
   for (const sim::MonitorReport& monitor : report.monitors) {
     text += "  " + AlignedCell(monitor.name, width) + "  " +
-            (monitor.no_occasion ? "no occasion"
+            (monitor.no_occasion ? "not exercised"
                                  : ClusterVerdict(monitor.outcome, style) + "  " + Count(monitor.judged, "check")) +
             EndWithReason(monitor.explanation);
   }

@@ -187,7 +187,7 @@ Field FieldOf(core::Duration duration) { return {"", Milliseconds(duration), Ton
 
 void AddConsistencies(Rows& rows) {
   rows.Heading(
-      "consistency of the client histories, in runs; the number of operations judged (convergence: of last values)");
+      "consistency of the client histories, in runs; the number of operations checked (convergence: of last values)");
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < names.size(); ++i) {
     rows.Add("  " + std::string(names[i].name),
@@ -196,7 +196,7 @@ void AddConsistencies(Rows& rows) {
 }
 
 void AddGuarantees(const Comparison& comparison, Rows& rows) {
-  rows.Heading("guarantees of the client histories, in runs; the number of operations judged");
+  rows.Heading("guarantees of the client histories, in runs; the number of operations checked");
   for (const consistency::Model& model : consistency::CoordinationModels()) {
     if (std::ranges::count(comparison.standings, &model, &ProtocolResult::workload) == 0) continue;
     rows.Add("  " + std::string(consistency::GuaranteeOf(model)->name), [&](const ProtocolResult& standing) {
@@ -262,7 +262,7 @@ void AddFates(Rows& rows) {
     rows.Add(std::move(label), [&](const ProtocolResult& standing) {
       const Fates& fates = standing.measures.fates;
       const bool judged = fates.acknowledged == 0 || fates.unjudged < fates.acknowledged;
-      return Field{"", judged ? Grouped(number_of(fates)) : "unjudged", Tone::kPlain};
+      return Field{"", judged ? Grouped(number_of(fates)) : "unchecked", Tone::kPlain};
     });
   };
   rows.Heading("acknowledged writes");
@@ -312,7 +312,7 @@ void AddLapses(Rows& rows) {
   rows.Heading("unavailable: outages, in which attempts keep failing and no caller is served");
   rows.Add("  recovery timeout",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
-  rows.Add("  of the storm", [](const ProtocolResult& standing) {
+  rows.Add("  of the fault phase", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
     if (Microseconds(lapses.storm) == 0) return Field{"-", "", Tone::kPlain};
     return Field{"", Percent(Microseconds(lapses.unavailable), Microseconds(lapses.storm)), Tone::kPlain};
@@ -350,12 +350,12 @@ void AddHealing(Rows& rows) {
       return Field{"", Grouped(standing.measures.healing.*not_yet), Tone::kPlain};
     });
   };
-  rows.Heading("healed: from the end of the storm until a new request is committed");
+  rows.Heading("healed: from the end of the fault phase until a new request is committed");
   add(&Healing::committed, &Healing::not_yet);
   rows.Add("  runs without a commit", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.healing.not_needed), Tone::kPlain};
   });
-  rows.Heading("and until every node of the core has applied it");
+  rows.Heading("and until every healed node has applied it");
   add(&Healing::everywhere, &Healing::not_everywhere);
 }
 

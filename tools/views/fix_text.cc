@@ -22,7 +22,8 @@ std::string Percent(std::uint64_t share) {
 std::string Where(const FixCheck::Sighting& found, const scenarios::LoadedSeed& seed) {
   std::string text = absl::StrCat("seed ", found.seed, " instead of ", seed.seed);
   if (found.delay > core::Duration{})
-    return text + ", with the faults, the requests and the storm's end " + core::FormatDuration(found.delay) + " later";
+    return text + ", with the faults, the requests and the end of the fault phase " +
+           core::FormatDuration(found.delay) + " later";
   if (!found.extended_storm) return text;
   absl::StrAppend(&text, ", with run.duration ", core::FormatDuration(*found.extended_storm), ", run.settle auto");
   return seed.scenario.plan.workload.sent ? text + " and no `requests` block" : text;

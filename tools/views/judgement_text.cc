@@ -268,7 +268,7 @@ std::string JudgementLine(const std::string& name, const History& history, consi
   for (const Operation& operation : history.operations) processes.insert(operation.process);
   std::string line = scenarios::Printable(name) + "  " +
                      AlignedCell(std::string(level.empty() ? consistency::Describe(consistency).name : level), width) +
-                     "  " + Painted(judgement.verdict, style) + "  judged " + Grouped(judgement.judged) +
+                     "  " + Painted(judgement.verdict, style) + "  checked " + Grouped(judgement.judged) +
                      (consistency == consistency::Consistency::kConvergence
                           ? " last values, "
                           : " of " + Count(history.operations.size(), "operation") + ", ") +

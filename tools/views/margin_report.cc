@@ -19,7 +19,7 @@ std::string InWidth(std::string text, std::size_t width) {
 // "unjudged" refers to the end of the range: the invariant may have held at earlier values.
 std::string_view ResultOf(const Margin& margin, const MarginRange& range) {
   if (margin.breaks_at) return "breaks";
-  return margin.holds_at == range.end() ? "holds" : "unjudged";
+  return margin.holds_at == range.end() ? "holds" : "unchecked";
 }
 
 std::string DoubtWords(const Margin& margin, const MarginRange& range) {
@@ -37,7 +37,7 @@ std::string BreaksWords(const Margin& margin, const MarginRange& range, std::siz
   } else if (margin.holds_at) {
     words += ", 0 of " + Grouped(margin.held.runs()) + " at " + range.Text(*margin.holds_at);
   } else if (!margin.inconclusive_at) {
-    words += style.Doubtful(range.downward ? "  judged nothing above" : "  judged nothing below");
+    words += style.Doubtful(range.downward ? "  checked nothing above" : "  checked nothing below");
   }
   if (margin.inconclusive_at) words += style.Doubtful("  " + DoubtWords(margin, range));
   if (margin.holds_again_at) words += style.Doubtful("  not monotone: none at " + range.Text(*margin.holds_again_at));
@@ -47,9 +47,9 @@ std::string BreaksWords(const Margin& margin, const MarginRange& range, std::siz
 std::string Words(const Margin& margin, const MarginRange& range, std::size_t width, const Style& style) {
   if (margin.breaks_at) return BreaksWords(margin, range, width, style);
   std::string doubt = DoubtWords(margin, range);
-  if (!margin.holds_at) return style.Doubtful(doubt.empty() ? "judged nothing at any value" : doubt);
+  if (!margin.holds_at) return style.Doubtful(doubt.empty() ? "checked nothing at any value" : doubt);
   if (doubt.empty() && *margin.holds_at != range.end())
-    doubt = range.downward ? "judged nothing below" : "judged nothing above";
+    doubt = range.downward ? "checked nothing below" : "checked nothing above";
   return style.Good(ViolatedRuns(margin.held) + (range.downward ? " down to " : " up to ") +
                     range.Text(*margin.holds_at)) +
          (doubt.empty() ? "" : style.Doubtful("  " + doubt));
@@ -133,10 +133,10 @@ std::string MarginText(const MarginReport& report, const Style& style, bool expl
     text += "  " + InWidth(margin.invariant, name_width) + Words(margin, range, value_width, style) + "\n";
     if (explain && margin.breaks_at) text += "    " + scenarios::Printable(margin.broken.explanation) + "\n";
   }
-  if (report.margins.empty()) text += style.Doubtful("  no monitor applies\n");
+  if (report.margins.empty()) text += style.Doubtful("  no invariant applies\n");
   if (report.cut_short != 0) {
     text += style.Doubtful("  " + Grouped(report.cut_short) + " of " + Count(report.runs, "run") +
-                           " reached the event limit: invariants that did not break in them were not judged\n");
+                           " reached the event limit: invariants that did not break in them were not checked\n");
   }
   return text + MarginNotes(report);
 }

@@ -74,15 +74,15 @@ std::string VerdictWords(const sim::Plan& plan, const sim::Report& report) {
 
 std::string MonitorLine(const sim::Report& report, const sim::MonitorReport& monitor, const Style& style) {
   if (IsWaived(report, monitor)) {
-    return "  " + Padded(monitor.name, kNameWidth - 2) + Padded("no occasion", kVerdictWidth) + "judged 0  " +
+    return "  " + Padded(monitor.name, kNameWidth - 2) + Padded("not exercised", kVerdictWidth) +
            scenarios::Printable(monitor.explanation) + "\n";
   }
   const std::string verdict = Padded(std::string(scenarios::OutcomeName(monitor.outcome)), kVerdictWidth);
   std::string line = "  " + Padded(monitor.name, kNameWidth - 2) + Painted(monitor.outcome, verdict, style) +
-                     "judged " + Grouped(monitor.judged);
+                     Count(monitor.judged, "check");
   // A monitor that could not finish gives its reason.
   const bool says_why = !monitor.explanation.empty() && monitor.explanation != sim::kJudgedNothing;
-  if (monitor.judged == 0 && !says_why) return line + style.Doubtful("  never judged") + "\n";
+  if (monitor.judged == 0 && !says_why) return line + "\n";
   const sim::Shortfall* shortfall = ShortfallOf(report, monitor.name);
   if (says_why) line += "  " + scenarios::Printable(shortfall != nullptr ? shortfall->text : monitor.explanation);
   if (monitor.name == kOfCompleteness && report.spans && report.spans->lost > 0)
@@ -249,18 +249,21 @@ std::string CoverageText(const Summary& summary, CoverageAxes axes) {
   return text + EmptyCells(summary, axes);
 }
 
+std::string LeastText(std::uint64_t least) {
+  return least == 0 ? "none in some run" : "at least " + Grouped(least) + " in each run";
+}
+
 std::string MonitorTotalLine(const std::string& name, const Summary& summary, const Style& style) {
   const MonitorTotal& total = summary.monitors.at(name);
   std::string verdicts = Grouped(total.holds) + " hold";
   if (total.violated != 0) verdicts += ", " + Grouped(total.violated) + " violated";
   const std::uint64_t inconclusive = total.inconclusive - total.no_occasion;
   if (inconclusive != 0) verdicts += ", " + Grouped(inconclusive) + " inconclusive";
-  if (total.no_occasion != 0) verdicts += ", " + Grouped(total.no_occasion) + " without occasion";
-  std::string line = "  " + Padded(name, kNameWidth - 2) + "judged " + Padded(Grouped(total.judged), kNumberWidth) +
-                     "least in a run " + Padded(Grouped(total.least_judged), kNumberWidth) + verdicts;
+  if (total.no_occasion != 0) verdicts += ", " + Grouped(total.no_occasion) + " not exercised";
+  std::string line = "  " + Padded(name, kNameWidth - 2) + Padded(Count(total.judged, "check"), kNumberWidth + 7) +
+                     Padded(LeastText(total.least_judged), 2 * kNumberWidth + 1) + verdicts;
   if (total.never_had_occasion()) return line + ": " + scenarios::Printable(total.why_no_occasion) + "\n";
-  if (total.judged == 0) return line + style.Doubtful("  never judged") + "\n";
-  if (total.least_judged == 0 && inconclusive != 0) line += style.Doubtful("  judged nothing in some runs");
+  if (total.judged == 0) return line + style.Doubtful("  never checked") + "\n";
   if (name == kOfCompleteness && summary.spans.lost > 0) line += "  " + style.Doubtful(BriefLossText(summary.spans));
   return line + "\n";
 }
@@ -268,8 +271,7 @@ std::string MonitorTotalLine(const std::string& name, const Summary& summary, co
 std::string FaultTotalLine(const std::string& label, const std::string& kind, const FaultTotal& total,
                            const Style& style) {
   std::string line = Label(label) + Padded(kind, kKindWidth) + Padded(Count(total.windows, "window"), kNumberWidth) +
-                     Padded(Count(total.effects, "effect"), kNumberWidth + 8) + "least in a run " +
-                     Grouped(total.least_effects);
+                     Padded(Count(total.effects, "effect"), kNumberWidth + 8) + LeastText(total.least_effects);
   if (total.spared != 0) line += ", " + Grouped(total.spared) + " spared";
   if (total.effects == 0) line += style.Doubtful("  did nothing in any run");
   return line + "\n";
@@ -323,14 +325,14 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   if (report.requests) text += RequestsLine(*report.requests);
   text += EvidenceLines(programs) + CallsLines(programs);
   if (const auto& promises = report.promises) {
-    text += Label("promises") + Grouped(promises->acknowledged) + " acknowledged before " + promises->fault + " at " +
-            Seconds(promises->at) + ", " +
+    text += Label("durability") + Count(promises->acknowledged, "write") + " acknowledged before " + promises->fault +
+            " at " + Seconds(promises->at) + ", " +
             (promises->unused.empty() ? Grouped(promises->kept) + " of them checked after it\n"
                                       : "none of them by " + promises->unused + "\n");
   }
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.needed_lossless_phase)
-    text += Label("stalled") + "work was pending after the storm, so the links stopped losing packets\n";
+    text += Label("stalled") + "work was pending after the fault phase, so the links stopped losing packets\n";
   if (report.behind) {
     text += Label("behind") + NameOfNode(report.node_names, core::Number(report.behind->node)) +
             " ran behind the others for " + Seconds(report.behind->length) + " from " + Seconds(report.behind->from) +
@@ -386,6 +388,27 @@ std::string FirstLines(const std::string& lines) {
   return lines.substr(0, end) + Label("") + std::to_string(count - kMost) + " more with --verbose\n";
 }
 
+// Empty if each seed draws its own cluster, or if the line on programs tells it.
+std::string ClusterLine(const sim::Plan& plan, const sim::Report& report) {
+  if (plan.programs || report.configuration) return "";
+  std::string text = Label("cluster") + plan.protocol + ", " + Count(plan.nodes, report.spans ? "collector" : "node");
+  for (const sim::TierPlan& tier : plan.tiers)
+    text += ", " + Grouped(tier.nodes) + " " + scenarios::Printable(tier.name);
+  if (report.requests) text += ", " + Count(plan.workload.clients, "client");
+  return text + (report.messages.lost > 0 ? "; " + Count(report.messages.lost, "packet") + " lost\n" : "\n");
+}
+
+// For a run with spans that holds: the invariants on the order of causes and effects.
+std::string CausalityLine(const sim::Report& report) {
+  std::uint64_t checks = 0;
+  for (const sim::MonitorReport& monitor : report.monitors) {
+    if (monitor.name.find("causal") != std::string::npos && monitor.outcome == sim::Outcome::kHolds)
+      checks += monitor.judged;
+  }
+  const bool is_shown = report.spans && report.outcome == sim::Outcome::kHolds && checks > 0;
+  return is_shown ? Label("causality") + "holds, " + Count(checks, "check") + "\n" : "";
+}
+
 // The invariants and the faults, in one line each.
 std::string TotalLines(const Summary& summary, const Style& style) {
   std::uint64_t held = 0, checks = 0, idle = 0;
@@ -399,14 +422,18 @@ std::string TotalLines(const Summary& summary, const Style& style) {
                      Count(checks, "check") + (idle > 0 ? "; " + Grouped(idle) + " made no check\n" : "\n");
   if (summary.faults.empty()) return text;
   std::uint64_t windows = 0, effects = 0;
-  std::vector<std::string> harmless;
+  std::vector<std::string> kinds, harmless;
   for (const auto& [kind, total] : summary.faults) {
+    kinds.push_back(Grouped(total.windows) + " " + kind);
     windows += total.windows;
     effects += total.effects;
     if (total.effects == 0) harmless.push_back(kind);
   }
-  text += Label("faults") + Count(summary.faults.size(), "kind") + ", " + Count(windows, "window") + ", " +
-          Count(effects, "effect");
+  constexpr std::size_t kMostKinds = 5;
+  text += Label("faults") +
+          (kinds.size() <= kMostKinds ? absl::StrJoin(kinds, ", ")
+                                      : Count(kinds.size(), "kind") + ", " + Count(windows, "window")) +
+          "; " + Count(effects, "effect");
   if (!harmless.empty()) text += style.Doubtful("; did nothing: " + Readable(absl::StrJoin(harmless, ", ")));
   return text + "\n";
 }
@@ -426,8 +453,9 @@ std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const
   }
   Summary totals;
   totals.Add(report);
-  return VerdictLine(plan, report, style) + FirstLines(violated + undecided + unchecked) + TotalLines(totals, style) +
-         LoadLines(plan, report) + FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
+  return VerdictLine(plan, report, style) + ClusterLine(plan, report) + FirstLines(violated + undecided + unchecked) +
+         TotalLines(totals, style) + LoadLines(plan, report) + CausalityLine(report) + FirstLines(NoteLines(report)) +
+         Label("digest") + core::ToHex(report.digest) + "\n";
 }
 
 std::string BriefSeedLine(const sim::Report& report, const Style& style) {
@@ -454,8 +482,17 @@ std::string BriefSummaryText(const sim::Plan& plan, const Summary& summary, cons
 
 std::string RunText(const sim::Plan& plan, const sim::Report& report, const Style& style, bool windows) {
   std::string text = VerdictLine(plan, report, style);
-  for (const sim::MonitorReport& monitor : report.monitors) text += MonitorLine(report, monitor, style);
-  if (report.monitors.empty()) text += style.Doubtful("  no monitor applies\n");
+  std::vector<std::string> unreached;
+  for (const sim::MonitorReport& monitor : report.monitors) {
+    if (report.violation && !plan.keep_going && monitor.judged == 0 && monitor.outcome != sim::Outcome::kViolated) {
+      unreached.push_back(monitor.name);
+    } else {
+      text += MonitorLine(report, monitor, style);
+    }
+  }
+  if (!unreached.empty())
+    text += "  not checked, since the run ended at the violation: " + absl::StrJoin(unreached, ", ") + "\n";
+  if (report.monitors.empty()) text += style.Doubtful("  no invariant applies\n");
   std::string label = "faults";
   for (const sim::FaultReport& fault : report.faults) {
     text += FaultLine(std::exchange(label, ""), fault, style);

@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 
+#include "absl/strings/str_join.h"
 #include "protocols/core/text.h"
 #include "tools/support/number_text.h"
 #include "tools/views/waterfall_text.h"
@@ -47,6 +48,13 @@ std::string ShortSentence(const story::Story& story, const story::Line& line) {
   const std::string text = story.Brief(line);
   const std::string fitted = Fitted(text, kWidest);
   return fitted == text ? text : fitted + " ...";
+}
+
+// On a terminal, a sentence goes on below itself.
+std::string FittedSentence(const std::string& sentence, std::size_t width) {
+  constexpr std::size_t kIndent = 23, kLeastRoom = 40;
+  if (width < kIndent + kLeastRoom) return sentence;
+  return absl::StrJoin(WrappedRows(sentence, width - kIndent - 2, SIZE_MAX), "\n" + std::string(kIndent + 2, ' '));
 }
 
 // In a file or a pipe, each step has one line. A terminal with colours gets indented rows.
@@ -114,8 +122,9 @@ std::string StoryText(const story::Story& story, std::size_t most, const Style& 
     std::string time,
         told = scenarios::Printable(most == story::kAllLines ? story.Sentence(*line) : ShortSentence(story, *line));
     core::AppendDuration(time, line->time);
+    told = FittedSentence(told, style.color ? ScreenWidth() : 0);
     if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
-    if (story::IsLoss(*line)) told = style.Bad(told);
+    if (story::IsLoss(*line) || line->proves) told = style.Bad(told);
     told += EffectsText(*line, style.color ? ScreenWidth() : 0);
     text += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
     text.append(line->proves ? " * " : "   ").append(told).append("\n");

@@ -102,7 +102,7 @@ TEST(Evidence, ServersThatNeedNoPacketWithstandAPartition) {
   EXPECT_EQ(report.faults.front().effects, 0U);
   EXPECT_EQ(Verdict(report), "holds");
   trial.sets.emplace_back("workload.reads=100%");
-  EXPECT_THAT(Verdict(trial.Run()), StartsWith("inconclusive: the faults tested no promise"));
+  EXPECT_THAT(Verdict(trial.Run()), StartsWith("inconclusive: the faults tested no acknowledged write"));
 }
 
 TEST(Evidence, AnAssertionMayHaveNumbersThatJsonLacks) {
@@ -124,7 +124,7 @@ TEST_F(EvidenceReports, ShowTheEvidenceAndTheIdleInvariants) {
   Describe("correct");
   EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs"),
               AllOf(ContainsRegex("write after healing: [1-9]"), HasSubstr("served by 1 member"),
-                    ContainsRegex("restart +no occasion")));
+                    ContainsRegex("restart +not exercised")));
   Describe("refuses write 0");
   EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --save a.seed"),
               AllOf(ContainsRegex("write: 0 of [0-9]+ acknowledged; [0-9]+ got: read-only"), HasSubstr("durability")));

@@ -46,7 +46,8 @@ TEST(OperationEvidence, ASkippedVictimIsNamed) {
     faults { kind: "operation" at: "1s" lasts: "1s" targets: "all" params { key: "name" value: "restart" } }
   )";
   EXPECT_EQ(RunScenario(scenario + "run { duration: '6s' }").outcome, Outcome::kHolds);
-  EXPECT_THAT(Verdict(RunScenario(scenario + "run { duration: '4s' }")), HasSubstr("restart left out n2: the storm"));
+  EXPECT_THAT(Verdict(RunScenario(scenario + "run { duration: '4s' }")),
+              HasSubstr("restart left out n2: the fault phase"));
 }
 
 class OperationCommands : public testing::Test, public harness::Workspace {};

@@ -197,14 +197,14 @@ class Auditor {
   [[nodiscard]] std::string WhyNoEvidence() const {
     const bool has_calls = std::ranges::any_of(audit_.calls, &CallCounts::calls);
     if (audit_.judged_calls == 0 && tls_connections_ > 0)
-      return "no call could be judged, because TLS hides them; turn TLS off in this scenario";
+      return "no call could be checked, because TLS hides them; turn TLS off in this scenario";
     if (!has_calls) return "no service received a request of HTTP or gRPC; give the scenario `workload.urls`";
     if (log_.spans.empty())
       return "no service exported a span; each needs an SDK that exports by OTLP to $OTEL_EXPORTER_OTLP_ENDPOINT";
     if (std::ranges::none_of(log_.spans, [](const WireSpan& span) { return span.stored.has_value(); }))
       return "no span reached the backend";
     if (audit_.judged_calls > 0 || !audit_.doubt.empty()) return "";
-    return "no call could be judged: none had a sampled traceparent and a span in its receiver";
+    return "no call could be checked: none had a sampled traceparent and a span in its receiver";
   }
 
   // Without a context in any call, every trace is broken between the two, and no span shows it.
