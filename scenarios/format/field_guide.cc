@@ -160,21 +160,32 @@ Offers OffersIn(const std::string& block, std::string_view guess) {
                  "params { key: \"" + key + "\" value: ... }");
     }
   }
+  // Only the protocol knows its parameters, so any name may be one.
+  constexpr int kUnconfirmed = -45;
+  const std::string key(guess);
+  if (block == "cluster") offers.Add({key, "", "", kUnconfirmed}, "config { key: \"" + key + "\" value: ... }");
   return offers;
 }
 
-std::string MeantIn(const std::string& block, std::string_view name, const std::vector<std::string>& names) {
-  constexpr std::size_t kMostOffered = 3, kTypo = 2;
-  const Offers offers = OffersIn(block, name);
-  const std::vector<std::size_t> places = ClosestInMeaning(name, offers.candidates, kMostOffered);
-  const std::string_view nearest = core::Nearest(name, names);
-  const bool exists = std::ranges::count(offers.candidates, name, &Described::name) > 0;
-  const bool is_typo =
-      !nearest.empty() && !exists && core::EditDistance(name, nearest) <= std::min(kTypo, name.size() / 3);
-  if (is_typo || places.empty()) return core::DidYouMean(name, names);
-  std::string text;
-  for (const std::size_t place : places) text += (text.empty() ? "" : " or ") + offers.texts[place];
-  return "; did you mean " + text + "?";
+// The likely names, the best first, each as the user would type it. A field of the block itself is in quotes.
+std::vector<std::string> MeantIn(const Descriptor& type, const std::string& block, std::string_view name,
+                                 const std::vector<std::string>& names) {
+  constexpr std::size_t kMostOffered = 3;
+  const bool is_of_scenario = &type == faultline::scenarios::Scenario::descriptor() ||
+                              std::ranges::any_of(AllFields(), [&](const FieldEntry& entry) {
+                                return entry.path == block && entry.field->message_type() == &type;
+                              });
+  const Offers offers = is_of_scenario ? OffersIn(block, name) : Offers{};
+  const std::string nearest(core::Nearest(name, names));
+  const bool is_field =
+      std::ranges::any_of(AllFields(), [name](const FieldEntry& entry) { return entry.field->name() == name; });
+  std::vector<std::string> meant;
+  if (is_field || !IsTypo(name, nearest)) {
+    for (const std::size_t place : ClosestInMeaning(name, offers.candidates, kMostOffered))
+      meant.push_back(offers.texts[place]);
+  }
+  if (meant.empty() && !nearest.empty()) meant.push_back("\"" + nearest + "\"");
+  return meant;
 }
 
 }  // namespace
@@ -242,17 +253,23 @@ std::string UnknownFieldText(const google::protobuf::Descriptor& type, std::stri
                              const std::vector<std::string>& others) {
   const std::string plain = field_guide::PlainPath(block);
   const bool is_top = &type == faultline::scenarios::Scenario::descriptor();
-  const bool is_of_scenario = is_top || std::ranges::any_of(AllFields(), [&](const FieldEntry& entry) {
-                                return entry.path == plain && entry.field->message_type() == &type;
-                              });
   std::vector<std::string> names = FieldNames(type);
-  const std::string owner = is_top ? "the scenario" : plain.empty() ? "the file" : plain;
   const std::string fields = absl::StrJoin(names, ", ");
   names.insert(names.end(), others.begin(), others.end());
-  const std::string meant = is_of_scenario ? field_guide::MeantIn(plain, name, names) : core::DidYouMean(name, names);
-  const char* const of_protocol = plain == "cluster" ? "; a protocol's setting is config { key: ... value: ... }" : "";
-  return absl::StrCat(owner, " has no field \"", std::string(name), "\"", meant.empty() ? "." : meant,
-                      " Its fields are ", fields, of_protocol);
+  const std::string meant = absl::StrJoin(field_guide::MeantIn(type, plain, name, names), " or ");
+  return absl::StrCat(is_top          ? "the scenario"
+                      : plain.empty() ? "the file"
+                                      : plain,
+                      " has no field \"", std::string(name), "\"",
+                      meant.empty() ? "." : "; did you mean " + meant + "?", " Its fields are ", fields);
+}
+
+const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Descriptor& type, std::string_view block,
+                                                     std::string_view name) {
+  const std::vector<std::string> meant =
+      field_guide::MeantIn(type, field_guide::PlainPath(block), name, FieldNames(type));
+  if (meant.empty() || !meant.front().starts_with('"')) return nullptr;
+  return type.FindFieldByName(meant.front().substr(1, meant.front().size() - 2));
 }
 
 std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number) {

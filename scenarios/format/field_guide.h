@@ -28,10 +28,13 @@ absl::StatusOr<std::vector<FieldEntry>> FieldsAt(std::string_view path);
 // The fields as a scenario with comments. A type of block is spelled out once.
 std::string FieldListing(const std::vector<FieldEntry>& fields);
 
-// The problem of a field that the block at `block` lacks: what was probably meant, and the fields that it has.
+// The problem of a field that the block at `block` lacks: the likely names, and the fields that it has.
 // `others` are further names that are valid there.
 std::string UnknownFieldText(const google::protobuf::Descriptor& type, std::string_view block, std::string_view name,
                              const std::vector<std::string>& others = {});
+// The first of those suggestions, if it is a field of this block. Otherwise null.
+const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Descriptor& type, std::string_view block,
+                                                     std::string_view name);
 
 // How to write a bare number for this field of text: "1%" for 0.01. It is the number itself if no unit is known.
 std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number);

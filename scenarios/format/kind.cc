@@ -102,7 +102,10 @@ FileKind KindOf(std::string_view beginning) {
   if (first.Is('{') || first.Is('[')) return KindOfJson(beginning);
   if (IsYaml(beginning)) return FileKind::kYaml;
   const std::string name(first.text);
-  if (SeedFile::descriptor()->FindFieldByName(name) != nullptr) return FileKind::kSeedFile;
+  // A scenario may begin with a misplaced `seed` or `name`.
+  if (SeedFile::descriptor()->FindFieldByName(name) != nullptr)
+    return HasAny(beginning, {"format:", "scenario {", "windows {", "expected {"}) ? FileKind::kSeedFile
+                                                                                   : FileKind::kScenario;
   if (Scenario::descriptor()->FindFieldByName(name) != nullptr) return FileKind::kScenario;
   return FileKind::kUnknown;
 }

@@ -150,7 +150,7 @@ int PointsOf(const Guess& guess, const Described& candidate) {
 
 std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
                                           std::size_t most) {
-  constexpr int kMostBehind = 30;
+  constexpr int kMostBehind = 20;
   meaning::Guess words;
   if (guess.size() > meaning::kLongestGuess) return {};
   for (const std::string& stem : meaning::StemsOf(guess)) words[stem] = meaning::SynonymsOf(stem);
@@ -167,15 +167,19 @@ std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vec
   return places;
 }
 
+bool IsTypo(std::string_view guess, std::string_view name) {
+  constexpr std::size_t kMostEdits = 2, kLettersPerEdit = 3;
+  return !name.empty() && core::EditDistance(guess, name) <= std::min(kMostEdits, guess.size() / kLettersPerEdit);
+}
+
 std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates) {
-  constexpr std::size_t kMostOffered = 3, kTypo = 2;
+  constexpr std::size_t kMostOffered = 3;
   std::vector<std::string> names;
   names.reserve(candidates.size());
   for (const Described& candidate : candidates) names.push_back(candidate.name);
   const std::string_view nearest = core::Nearest(guess, names);
   const std::vector<std::size_t> places = ClosestInMeaning(guess, candidates, kMostOffered);
-  const bool is_typo = !nearest.empty() && core::EditDistance(guess, nearest) <= std::min(kTypo, guess.size() / 3);
-  if (is_typo || places.empty()) return core::DidYouMean(guess, names);
+  if (IsTypo(guess, nearest) || places.empty()) return core::DidYouMean(guess, names);
   std::string text;
   for (const std::size_t place : places) text += (text.empty() ? "\"" : " or \"") + names[place] + "\"";
   return "; did you mean " + text + "?";

@@ -22,6 +22,9 @@ struct Described {
 std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
                                           std::size_t most);
 
+// Whether the two are spelled so alike that their meaning does not matter.
+bool IsTypo(std::string_view guess, std::string_view name);
+
 // `; did you mean "crash"?`, by spelling or else by meaning. Empty if nothing is close.
 std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates);
 

@@ -14,7 +14,6 @@
 #include "google/protobuf/io/tokenizer.h"
 #include "google/protobuf/text_format.h"
 #include "protocols/core/check.h"
-#include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/field_guide.h"
 #include "scenarios/format/placeholders.h"
@@ -164,11 +163,10 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
 // Reports an unknown field. Returns the probably intended field, if the following value fits it.
 const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std::string& prefix, const Token& name) {
   const Descriptor& type = *message.GetDescriptor();
-  const std::vector<std::string> known = FieldNames(type);
   Mistake(name, std::string(name.text), UnknownFieldText(type, prefix, name.text));
-  const std::string nearest(core::Nearest(name.text, known));
-  const FieldDescriptor* field = nearest.empty() ? nullptr : type.FindFieldByName(nearest);
-  if (field == nullptr || (!field->is_repeated() && locations_.where.contains(prefix + nearest))) return nullptr;
+  const FieldDescriptor* field = LikelyField(type, prefix, name.text);
+  if (field == nullptr || (!field->is_repeated() && locations_.where.contains(absl::StrCat(prefix, field->name()))))
+    return nullptr;
   Tokens ahead = tokens_;
   if (ahead.next().Is(':')) ahead.Take();
   const bool block = ahead.next().Is('{') || ahead.next().Is('<');

@@ -196,7 +196,7 @@ std::string OtherCommandsWith(const CLI::App& root, const std::string& option) {
 // "--nodes" may stand for a field of the scenario.
 std::string AsSetting(const std::string& option) {
   constexpr std::size_t kMostOffered = 2;
-  constexpr int kPerLevel = 8;
+  constexpr int kPerLevel = 25;
   std::vector<scenarios::Described> fields;
   for (const scenarios::FieldEntry& entry : scenarios::AllFields()) {
     const auto depth = static_cast<int>(std::ranges::count(entry.path, '.'));
@@ -211,13 +211,18 @@ std::string AsSetting(const std::string& option) {
 
 // The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest options.
 std::string Unknown(const CLI::App& root, const CLI::App& command, const std::string& word) {
-  const std::vector<scenarios::Described> known = OptionsOf(command);
+  std::vector<scenarios::Described> known = OptionsOf(command);
   const std::string typed = word.substr(0, word.find('='));
   std::string text = "unknown argument \"" + scenarios::Printable(word) + "\"";
   if (!typed.starts_with("-")) return text;
   const bool takes_sets = std::ranges::count(known, "--set", &scenarios::Described::name) > 0;
-  return text + scenarios::DidYouMeanOneOf(typed, known) + OtherCommandsWith(root, typed) +
-         (takes_sets ? AsSetting(typed) : "");
+  const std::string elsewhere = OtherCommandsWith(root, typed);
+  const std::string setting = takes_sets && elsewhere.empty() ? AsSetting(typed) : "";
+  // A word that only occurs in an option's description is weaker evidence than either of those.
+  if (!elsewhere.empty() || !setting.empty()) {
+    for (scenarios::Described& option : known) option.description.clear();
+  }
+  return text + scenarios::DidYouMeanOneOf(typed, known) + elsewhere + setting;
 }
 
 int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {

@@ -26,10 +26,10 @@ namespace {
 constexpr std::string_view kListOfLists =
     "scenarios      the shipped scenarios; `list NAME` prints one to start from\n"
     "fields         the fields of a scenario; `list fields cluster.clock` shows one block\n"
-    "protocols      what a cluster can run; `list NAME` shows the settings of one\n"
+    "protocols      the protocols that a cluster can run; `list NAME` shows the settings of one\n"
     "faults         the kinds of faults; `list NAME` shows the parameters of one\n"
     "targets        the nodes that a fault can aim at\n"
-    "invariants     what a run checks\n"
+    "invariants     the properties that a run checks\n"
     "models         the data types of client histories\n"
     "consistencies  the guarantees that `check` knows\n";
 constexpr std::array kLists{"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies"};
@@ -285,7 +285,7 @@ int ListOneEntry(const ListOptions& options) {
 }  // namespace
 
 int ListCommand(const ListOptions& options) {
-  if (options.what.empty() && options.output.json) return PrintErrors(absl::InvalidArgumentError("WHAT is required"));
+  if (options.what.empty() && options.output.json) return PrintErrors(absl::InvalidArgumentError("--format json: name a list"));
   if (options.what.empty()) {
     Print(std::string(kListOfLists));
     return kAsExpected;
