@@ -42,8 +42,8 @@ TEST(CauseWords, AreThoseOfTheReleases) {
       {EntryOf(Kind::kFaultEnds, "[n1]", "crash"), "fault crash ends"},
       {EntryOf(Kind::kOrder, "", "add"), "an operator asks to add"},
       {EntryOf(Kind::kRevised, "reads=lease"), "gets reads=lease"},
-      {EntryOf(Kind::kStormEnds, "n0 n1"), "the fault phase is over, the healed nodes are"},
-      {EntryOf(Kind::kStormEnds), "the fault phase is over, the healed nodes are"},
+      {EntryOf(Kind::kStormEnds, "n0 n1"), "the storm is over, the core is"},
+      {EntryOf(Kind::kStormEnds), "the storm is over, the core is"},
   };
   for (const auto& [entry, words] : golden) EXPECT_EQ(tools::CauseWordsOf(entry), words);
 }

@@ -70,8 +70,7 @@ std::string FrozenWordsOf(const sim::Entry& entry) {
     case Kind::kRevised:
       return "gets ";
     case Kind::kStormEnds:
-      return entry.content.empty() ? "the fault phase is over, the healed nodes are"
-                                   : "the fault phase is over, the healed nodes are ";
+      return entry.content.empty() ? "the storm is over, the core is" : "the storm is over, the core is ";
   }
   return "";
 }

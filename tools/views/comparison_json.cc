@@ -81,7 +81,7 @@ void WriteClients(const Measures& measures, Writer& out) {
   out.Time("missed_longest_ns", fates.stalest);
   out.Whole("lost", fates.lost);
   out.Whole("resurrected", fates.resurrected);
-  out.Whole("unchecked", fates.unjudged);
+  out.Whole("unjudged", fates.unjudged);
   out.EndObject();
 }
 

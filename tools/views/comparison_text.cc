@@ -292,7 +292,7 @@ void AddSpans(const Comparison& comparison, Rows& rows) {
   rows.Heading("spans");
   add("  emitted", [](const sim::SpanCounts& spans) { return spans.emitted; });
   add("  acknowledged", [](const sim::SpanCounts& spans) { return spans.acknowledged; });
-  add("  stored by all the core", [](const sim::SpanCounts& spans) { return spans.stored; });
+  add("  stored by all healed nodes", [](const sim::SpanCounts& spans) { return spans.stored; });
   for (const std::string& reason : reasons) {
     add("  dropped, " + reason, [&](const sim::SpanCounts& spans) {
       const auto found = spans.dropped.find(reason);

@@ -126,7 +126,7 @@ std::string UnjudgedJson(const std::string& name, std::string_view model, consis
                          std::string_view reason) {
   JsonWriter out;
   out.BeginObject();
-  WriteHead(name, model, consistency::Describe(consistency).name, "unchecked", reason, out);
+  WriteHead(name, model, consistency::Describe(consistency).name, "unjudged", reason, out);
   out.EndObject();
   return out.Take();
 }

@@ -19,7 +19,7 @@ std::string InWidth(std::string text, std::size_t width) {
 // "unjudged" refers to the end of the range: the invariant may have held at earlier values.
 std::string_view ResultOf(const Margin& margin, const MarginRange& range) {
   if (margin.breaks_at) return "breaks";
-  return margin.holds_at == range.end() ? "holds" : "unchecked";
+  return margin.holds_at == range.end() ? "holds" : "unjudged";
 }
 
 std::string DoubtWords(const Margin& margin, const MarginRange& range) {
