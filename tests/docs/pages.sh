@@ -31,7 +31,7 @@ pages ! -path './tests/released/*/*' -exec awk '
   !sub(/^ *```/, "") { next }
   fence { fence = language = ""; next }
   { fence = FILENAME ":" FNR; language = $0 }
-  !/^(console|sh|cpp|cmake|textproto|proto|json|edn|yaml|diff|dockerfile|python|mermaid|diagram|conversation)$/ {
+  !/^(console|sh|cpp|cmake|textproto|proto|json|edn|yaml|diff|dockerfile|python|mermaid|diagram|conversation|help)$/ {
     fail("the fence needs a language that tests/docs/pages.sh lists")
   }
   END { end_page(); exit failed }' {} + || status=1

@@ -76,14 +76,27 @@ system_calls() (
   awk -f "$here/system_calls.awk" kernel/system.cc kernel/*.cc files/*.cc net/*.cc tracer/build_time/generate.cc
 )
 
+# The options of each command, without those that all of them share.
+options() {
+  "$program" --help | commands | sed -n 's/^| `\([a-z]*\)`.*/\1/p' | while read -r command; do
+    printf '## %s\n\n```help\n' "$command"
+    "$program" help "$command" | grep -Ev '^  (-h,--help|--(color|progress|quiet|format) )' |
+      sed '/^Output:$/{N;/\n$/d;}; s/ *$//' | cat -s
+    printf '```\n\n'
+  done | sed '$d'
+}
+
 table() {
   case $1 in
     commands) "$program" --help ;;
+    options) ;;
     system-calls) ;;
     *) "$program" list "$1" ;;
   esac >"$scratch/output"
   case $1 in
     commands) commands ;;
+    options) options ;;
+    fields) printf '```textproto\n%s\n```\n' "$(cat)" ;;
     faults) two_columns kind summary ;;
     invariants) invariants ;;
     protocols) two_columns protocol summary ;;
@@ -92,11 +105,12 @@ table() {
 }
 
 status=0
-for path in reference/commands reference/faults reference/invariants protocols/protocols servers/system-calls; do
+for path in reference/commands reference/options reference/fields reference/faults reference/invariants \
+  protocols/protocols servers/system-calls; do
   name=${path#*/}
   page=$tree/docs/$path.md
   table "$name" >"$scratch/table"
-  if ! grep -q '^| `' "$scratch/table"; then
+  if ! grep -Eq '^(\| `|Usage: |cluster )' "$scratch/table"; then
     echo "$program lists no $name"
     status=1
   elif ! awk -v marker="<!-- table:$name -->" '

@@ -30,6 +30,8 @@ rejects() {
 
 tables || fail 'rejects the unchanged pages'
 rejects docs/reference/commands.md '/^| `fuzz` /d' 'commands.md: the table is out of date'
+rejects docs/reference/fields.md '/^  nodes: /d' 'fields.md: the table is out of date'
+rejects docs/reference/options.md '/^  --seed /d' 'options.md: the table is out of date'
 rejects docs/reference/faults.md '/^| `crash` /p' 'faults.md: the table is out of date'
 rejects docs/protocols/protocols.md 's/^| `raft` /| `rift` /' 'protocols.md: the table is out of date'
 rejects docs/reference/invariants.md 's/at most one leader/one leader/' 'invariants.md: the table is out of date'

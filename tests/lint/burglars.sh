@@ -118,15 +118,6 @@ REGISTER_INVARIANT("a", A, "b",
                    "c", facts::Restarted, facts::Crashed);'
   accepts facts invariants/a.cc '  Ruling On(core::NodeId, const facts::Crashed&) {'
 
-  fresh_tree
-  mkdir -p "$tree/docs/reference"
-  cp "$here/../../docs/reference/scenarios.md" "$tree/docs/reference"
-  for field in 'bool new = 99;' 'bool new = 99;  // false: a field that the page lacks'; do
-    sed "s|^message Run {|&\\n  $field|" "$here/../../scenarios/scenario.proto" >"$tree/scenarios/scenario.proto"
-    if "$here/fields.sh" "$tree" >/dev/null 2>&1; then miss "fields accepts $field"; fi
-  done
-  { "$here/fields.sh" "$tree" --write && "$here/fields.sh" "$tree"; } || miss "fields rejects its own listing"
-
   # The path is assembled here, since paths.sh would otherwise reject this file.
   elsewhere=/root
   rejects paths tools/a.sh "cp ${elsewhere}/x ."
