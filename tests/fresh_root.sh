@@ -88,9 +88,9 @@ in_fresh() {
 as_root() { in_fresh /root "$@"; }
 as_visitor() { in_fresh /home/visitor setpriv --reuid 1000 --regid 1000 --clear-groups "$@"; }
 
-# Whether a program, in a root of its own, gives the flagship's run the digest that the README prints.
+# Whether a program, in a root of its own, gives the flagship's run the digest that docs/install.md prints.
 same_digest() { inside "$1" / "$2" run flagship --format json | grep -oF "${digest:?}"; }
-digest=$(sed -n 's/^  digest *//p' "$tree/README.md")
+digest=$(sed -n 's/^  digest *//p' "$tree/docs/install.md")
 
 # Whether the last step printed that digest.
 printed_digest() {

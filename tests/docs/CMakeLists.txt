@@ -15,7 +15,8 @@ faultline_docs_test(counts_negative counts_negative.sh $<TARGET_FILE:faultline> 
 faultline_docs_test(distribution ../examples/distribution.sh ${CMAKE_BINARY_DIR})
 set_tests_properties(docs.distribution PROPERTIES SKIP_RETURN_CODE 77)
 faultline_docs_test(tutorial tutorial.sh ${CMAKE_BINARY_DIR})
-set_tests_properties(docs.tutorial PROPERTIES TIMEOUT 1200 LABELS projects)
+faultline_docs_test(property_guide property_guide.sh ${CMAKE_BINARY_DIR})
+set_tests_properties(docs.tutorial docs.property_guide PROPERTIES TIMEOUT 1200 LABELS projects)
 
 foreach(page operating workloads)
   add_test(NAME server.${page}_guide

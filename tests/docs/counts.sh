@@ -30,13 +30,13 @@ says docs/findings/defects.md \
   "$(of_libraft Safety) violations of safety, $(of_libraft Crashes) crashes and $(of_libraft Liveness) endless elections"
 
 says docs/results.md "of $(count tests/mutants/*/Y*.patch)** bugs"
-says docs/collectors/tiers.md "Collector's $(grep -c '^ *{"[a-z_]*", Type::' scenarios/format/tier_policies.cc) types"
-says docs/collectors/collector-model.md \
+says docs/collectors/collector-model.md "Collector's $(grep -c '^ *{"[a-z_]*", Type::' scenarios/format/tier_policies.cc) types"
+says docs/development/collector.md \
   "all $(sed -n '/ Cases() {$/,/^}/p' tests/tools/real_collector_test.cc | grep -c '^      {') cases"
 
 backstops=$(grep -l 'kTraits = .*kBackstop' invariants/*/*.cc | sed 's,.*/,,; s/\.cc$//; s/_/-/g' | enumerate)
 says docs/reference/invariants.md "The backstops are $backstops."
-says docs/servers/programs.md "The built-in scenarios are $(basename -s .txtpb scenarios/programs/*.txtpb | enumerate)."
+says docs/servers/own-server.md "The built-in scenarios are $(basename -s .txtpb scenarios/programs/*.txtpb | enumerate)."
 
 for page in docs/*.md docs/*/*.md; do
   [ "$page" = docs/README.md ] || says docs/README.md "${page#docs/}"

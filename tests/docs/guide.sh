@@ -1,7 +1,7 @@
 #!/bin/sh
 # Follows a guide that needs real servers, in an empty folder. tutorial.awk defines the steps.
 #
-#   guide.sh NAME PROGRAM…      follows docs/NAME.md; NAME includes the folder, as in servers/programs
+#   guide.sh NAME PROGRAM…      follows docs/NAME.md; NAME includes the folder, as in servers/packs
 #
 # A PROGRAM is the path of a built file, or the name of an installed command. Outside CI, a missing command skips the test.
 # A PROGRAM with a final slash is a folder, whose files the guide begins with.

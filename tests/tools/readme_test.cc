@@ -58,10 +58,10 @@ std::vector<Example> ExamplesIn(const std::vector<std::string>& page) {
 }
 
 // Returns the example's mistake, or an empty string.
-std::string Play(const Example& example, const harness::TemporaryFolder& folder) {
+std::string Play(const Example& example, const harness::TemporaryFolder& folder, bool must_succeed) {
   std::string command = example.command;
-  if (command == "tools/run") {  // without the build, and on a terminal
-    command = "script -qec 'faultline run flagship --color never --progress never' /dev/null";
+  if (command == "tools/run") {  // without the build
+    command = "faultline run flagship";
   } else if (!command.starts_with("faultline ") && !command.starts_with("cat ")) {
     return "cannot be played: put it into an `sh` block, without output";
   }
@@ -70,7 +70,7 @@ std::string Play(const Example& example, const harness::TemporaryFolder& folder)
                                           "':$PATH\nexec </dev/null >.output 2>&1\n", command);
   const int status = std::system(script.c_str());
   const std::vector<std::string> output = TrimmedLines(std::ifstream(folder.Path(".output")));
-  const int highest = command.starts_with("cat ") ? 0 : static_cast<int>(tools::kInconclusive);
+  const int highest = must_succeed || command.starts_with("cat ") ? 0 : static_cast<int>(tools::kInconclusive);
   if (!WIFEXITED(status) || WEXITSTATUS(status) > highest) return "could not run: " + testing::PrintToString(output);
   auto from = output.begin();
   for (const std::string& line : example.lines) {
@@ -81,14 +81,15 @@ std::string Play(const Example& example, const harness::TemporaryFolder& folder)
   return "";
 }
 
-std::string MistakesOf(const std::vector<std::string>& page) {
+// With `must_succeed`, a command that exits with another status than 0 must show it, by `; echo $?`.
+std::string MistakesOf(const std::vector<std::string>& page, bool must_succeed = false) {
   const harness::TemporaryFolder folder;
   for (const char* name : {"docs", "scenarios", "tests"}) {
     std::filesystem::create_directory_symlink(Root() / name, folder.path() / name);
   }
   std::string mistakes;
   for (const Example& example : ExamplesIn(page)) {
-    const std::string mistake = Play(example, folder);
+    const std::string mistake = Play(example, folder, must_succeed);
     if (!mistake.empty()) absl::StrAppend(&mistakes, "`", example.command, "` ", mistake, "\n");
   }
   return mistakes;
@@ -106,8 +107,8 @@ std::vector<std::string> Pages() {
   std::erase(pages, "docs/tutorial.md");  // it compiles code, so its own test plays it against an installation
   // These need servers, so tests/docs/guide.sh plays them.
   for (const char* guide : {"docs/collectors/services.md", "docs/guides/flaky-tests.md", "docs/servers/own-server.md",
-                            "docs/servers/programs.md", "docs/servers/operating.md", "docs/servers/workloads.md",
-                            "docs/servers/packs.md", "docs/protocols/running.md"}) {
+                            "docs/servers/operating.md", "docs/servers/workloads.md", "docs/servers/packs.md",
+                            "docs/protocols/running.md"}) {
     std::erase(pages, guide);
   }
   std::sort(pages.begin(), pages.end());
@@ -118,7 +119,10 @@ std::vector<std::string> Read(const std::string& page) { return TrimmedLines(std
 
 class Page : public testing::TestWithParam<std::string> {};
 
-TEST_P(Page, ExamplesMatchTheProgramsOutput) { EXPECT_EQ(MistakesOf(Read(GetParam())), ""); }
+TEST_P(Page, ExamplesMatchTheProgramsOutput) {
+  const bool is_for_newcomers = GetParam() == "README.md" || GetParam() == "docs/getting-started.md";
+  EXPECT_EQ(MistakesOf(Read(GetParam()), is_for_newcomers), "");
+}
 
 INSTANTIATE_TEST_SUITE_P(Readme, Page, testing::ValuesIn(Pages()));
 
@@ -129,8 +133,11 @@ TEST(Readme, TheExamplesAreFound) {
 }
 
 TEST(Readme, ShowsThePictureThatItsCommandDraws) {
-  std::vector<std::string> page = Read("README.md");
+  std::vector<std::string> page = Read("docs/getting-started.md");
   page.insert(page.end(), {"$ cat lost.svg | diff - docs/pictures/lost_span.svg", "```"});
+  EXPECT_EQ(MistakesOf(page), "");
+  page = Read("README.md");
+  page.insert(page.end(), {"$ cat stale.svg | diff - docs/pictures/stale_lease.svg", "```"});
   EXPECT_EQ(MistakesOf(page), "");
 }
 
@@ -141,6 +148,7 @@ TEST(Readme, WrongExamplesAreRejected) {
   EXPECT_THAT(MistakesOf({"$ faultline run --invented"}), HasSubstr("could not run"));
   EXPECT_THAT(MistakesOf({"$ cat >a <<'END'", "b", "END", "$ cat a", "c"}), HasSubstr("not print"));
   EXPECT_THAT(MistakesOf({"$ cat missing"}), HasSubstr("could not run"));
+  EXPECT_THAT(MistakesOf({"$ faultline run sync_off --set expect="}, true), HasSubstr("could not run"));
   EXPECT_THAT(MistakesOf({"$ make"}), HasSubstr("cannot be played"));
 }
 
