@@ -14,7 +14,7 @@
 
 namespace sim {
 
-// docs/collectors/tiers.md defines each.
+// docs/collectors/collector-model.md defines each.
 struct TraceCounts {
   // At the backend. Each trace is in one of these five.
   std::uint64_t whole = 0;

@@ -7,7 +7,7 @@
 // collector refuse exports without reading them.
 //
 // Tiers of further collectors may sit between the applications and this cluster, which is then their backend
-// (docs/collectors/tiers.md).
+// (docs/collectors/collector-model.md).
 #pragma once
 
 #include <cstdint>

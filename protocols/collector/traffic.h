@@ -18,7 +18,7 @@ struct Topology;
 }
 
 // A batch processor and an OTLP exporter. The batch and queue defaults are an SDK's (OpenTelemetry specification,
-// "Batching processor"). The retry defaults are those of the Collector's exporters. docs/collectors/traces.md lists
+// "Batching processor"). The retry defaults are those of the Collector's exporters. docs/reference/fields.md lists
 // both sets.
 struct ExporterConfig {
   core::Duration schedule_delay = std::chrono::seconds(5);

@@ -1,4 +1,4 @@
-// The faults that a swarm draws. docs/reference/swarms.md gives the chances.
+// The faults that a swarm draws. docs/development/swarms.md gives the chances.
 #pragma once
 
 #include <cstdint>

@@ -1,4 +1,4 @@
-# Benchmarks; docs/results.md says how to run them. No test needs them, so tools/test does not wait for them.
+# Benchmarks; docs/development/measurements.md says how to run them. No test needs them, so tools/test does not wait for them.
 find_package(benchmark CONFIG REQUIRED)
 file(GLOB BENCHMARKS CONFIGURE_DEPENDS *.cc)
 foreach(source ${BENCHMARKS})

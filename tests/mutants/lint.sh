@@ -116,7 +116,7 @@ for folder in "$mutants"/*/; do
     reject "$mutants/$protocol" "$samples patches have \"Sample: yes\": want $most_samples at most, since every test run builds them"
 done
 # Each mutant in the manual's table of guarantees must claim to break the invariant of its row.
-guarantees=docs/reference/guarantees.md
+guarantees=docs/development/guarantees.md
 if [ -f "$guarantees" ]; then
   tr -d '`' <"$guarantees" | awk -F ' *[|] *' '$4 ~ /\// { print $3, $4 }' >"$planted/rows"
   while read -r invariant mutant; do

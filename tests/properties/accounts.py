@@ -103,7 +103,7 @@ def joined(periods):
 
 
 def outages_of(attempts, disabled, threshold):
-    """By docs/reference/liveness.md, for links without loss. Returns pairs of times."""
+    """By docs/development/liveness.md, for links without loss. Returns pairs of times."""
     disabled = [(begin, end) for begin, end in disabled
                 if any(one.began <= end and one.ended > begin for one in attempts)]
     outages, since = [], 0.0

@@ -68,7 +68,7 @@ TEST(Swarm, KeepsTheSettingsThatTheScenarioFixes) {
   }
 }
 
-// docs/reference/swarms.md gives the shares. The test uses 2000 seeds and allows five standard deviations.
+// docs/development/swarms.md gives the shares. The test uses 2000 seeds and allows five standard deviations.
 TEST(Swarm, FaultKindsAreDrawnWithTheDocumentedFrequencies) {
   // The chance of each of a kind's two faults, among failovers and among power cuts.
   const std::map<std::string, std::pair<double, double>> usual{

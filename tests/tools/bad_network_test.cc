@@ -230,8 +230,8 @@ TEST_P(EmptyDisk, AMemberReturnsAfterAddMemberAndCatchesUp) {
   // Each of the five nodes is checked, and in SWIM for each other one.
   EXPECT_THAT(
       Exits(0, "run back.txtpb --verbose --save s.seed"),
-      AllOf(HasSubstr("0 nodes halted"), ContainsRegex(GetParam() == "swim" ? "swim-completeness +holds +judged 20\n"
-                                                                            : "updates-spread +holds +judged 5\n")));
+      AllOf(HasSubstr("0 nodes halted"), ContainsRegex(GetParam() == "swim" ? "swim-completeness +holds +20 checks\n"
+                                                                            : "updates-spread +holds +5 checks\n")));
   Exits(0, "replay s.seed");
 }
 

@@ -141,11 +141,11 @@ TEST(Judgement, IsOneLine) {
   const History history = *ReadHistory(Shipped("stale_read"));
   Judgement judgement{.verdict = Verdict::kViolated, .reason = {}, .judged = 5, .counterexample = {}};
   EXPECT_EQ(JudgementLine("x.jsonl", history, Consistency::kLinearizable, judgement, {}),
-            "x.jsonl  linearizable  violated  judged 5 of 6 operations, 3 processes, 2 keys\n");
+            "x.jsonl  linearizable  violated  checked 5 of 6 operations, 3 processes, 2 keys\n");
   judgement.verdict = Verdict::kInconclusive;
   judgement.reason = "out of steps";
   EXPECT_THAT(JudgementLine("x.jsonl", history, Consistency::kLinearizable, judgement, {}),
-              HasSubstr("inconclusive  judged 5 of 6 operations, 3 processes, 2 keys: out of steps\n"));
+              HasSubstr("inconclusive  checked 5 of 6 operations, 3 processes, 2 keys: out of steps\n"));
 }
 
 TEST(Judgement, AsJsonHasStableNamesAndLargeNumbersAsStrings) {
@@ -176,7 +176,7 @@ TEST(Judgement, AsJsonHasStableNamesAndLargeNumbersAsStrings) {
 TEST(Check, AHistoryThatHoldsExitsWithZero) {
   const Result result = Faultline("check " + Shipped("linearizable"));
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_THAT(result.out, HasSubstr("linearizable.jsonl  linearizable  holds  judged 7 of 7 operations, 3 processes, "
+  EXPECT_THAT(result.out, HasSubstr("linearizable.jsonl  linearizable  holds  checked 7 of 7 operations, 3 processes, "
                                     "2 keys\n"));
   EXPECT_EQ(Faultline("check " + Shipped("linearizable") + " --quiet").out, "");
 }
@@ -184,7 +184,7 @@ TEST(Check, AHistoryThatHoldsExitsWithZero) {
 TEST(Check, AStaleReadExitsWithOneAndNamesTheThreeOperations) {
   const Result result = Faultline("check " + Shipped("stale_read"));
   EXPECT_EQ(result.code, 1) << result.out;
-  EXPECT_THAT(result.out, HasSubstr("stale_read.jsonl  linearizable  violated  judged 6 of 6 operations"));
+  EXPECT_THAT(result.out, HasSubstr("stale_read.jsonl  linearizable  violated  checked 6 of 6 operations"));
   EXPECT_THAT(result.out, HasSubstr("  line 1  process 0  write x 1      10..20  replica 0\n"
                                     "  line 3  process 0  write x 2      30..40  replica 0\n"
                                     "  line 5  process 1  read x gave 1  50..60  replica 2\n"));
@@ -258,22 +258,22 @@ TEST_F(CheckFiles, SomeLevelsCannotBeCheckedWithoutUniqueValues) {
   const Result all = Faultline("check " + seen + " --consistency all");
   EXPECT_EQ(all.code, 2) << all.out;
   EXPECT_THAT(all.out,
-              AllOf(HasSubstr("linearizable         holds"), HasSubstr("convergence          unjudged: " + seen),
-                    Not(HasSubstr("sequential           unjudged"))));
+              AllOf(HasSubstr("linearizable         holds"), HasSubstr("convergence          unchecked: " + seen),
+                    Not(HasSubstr("sequential           unchecked"))));
   const std::string stale =
       Write("stale.jsonl", std::string(kTwice) +
                                "{\"process\":1,\"f\":\"read\",\"key\":\"x\",\"value\":null,\"start\":7,\"end\":8}\n");
   const Result none = Faultline("check " + stale + " --consistency all");
   EXPECT_EQ(none.code, 1) << none.out;
   EXPECT_THAT(none.out, AllOf(HasSubstr("linearizable         violated"),
-                              HasSubstr("sequential           unjudged: " + stale + ":2: value: ")));
+                              HasSubstr("sequential           unchecked: " + stale + ":2: value: ")));
 }
 
 // A level that a stronger one implies needs no check of its own, so values may repeat.
 TEST(Check, AWeakerConsistencyHoldsWhereAStrongerOneDoes) {
   const Result all = Faultline("check " + Shipped("written_twice") + " --consistency all");
   EXPECT_EQ(all.code, 0) << all.out;
-  EXPECT_THAT(all.out, AllOf(HasSubstr("read-your-writes     holds  judged 5 of 5 operations, 2 processes, 1 key: "
+  EXPECT_THAT(all.out, AllOf(HasSubstr("read-your-writes     holds  checked 5 of 5 operations, 2 processes, 1 key: "
                                        "linearizable implies it\n"),
                              Not(HasSubstr("unchecked"))));
   const Result json = Faultline("check " + Shipped("written_twice") + " --consistency all --format json");
@@ -355,7 +355,7 @@ TEST_F(CheckFiles, ARefusedCasIsIgnoredButAFailedOneIsChecked) {
   text.replace(text.find("false"), 5, "\"refused\"");
   const Result refused = Faultline("check " + Write("refused.jsonl", text) + " --model cas-register");
   EXPECT_EQ(refused.code, 0) << refused.out;
-  EXPECT_THAT(refused.out, HasSubstr("judged 2 of 3 operations"));
+  EXPECT_THAT(refused.out, HasSubstr("checked 2 of 3 operations"));
   EXPECT_THAT(Faultline("check --help").out, HasSubstr("\"ok\":\"refused\" says that it was never tried"));
 }
 
@@ -417,7 +417,7 @@ TEST_F(CheckFiles, AHistoryWithoutCompletedOperationsIsInconclusive) {
   const std::string empty = Write("empty.jsonl", "");
   const Result result = Faultline("check " + empty);
   EXPECT_EQ(result.code, 2) << result.out;
-  EXPECT_THAT(result.out, HasSubstr("inconclusive  judged 0 of 0 operations, 0 processes, 0 keys: "));
+  EXPECT_THAT(result.out, HasSubstr("inconclusive  checked 0 of 0 operations, 0 processes, 0 keys: "));
   const std::string unknown =
       Write("unknown.jsonl", "{\"process\":0,\"f\":\"read\",\"key\":\"x\",\"start\":1,\"ok\":null}\n");
   EXPECT_EQ(Faultline("check " + unknown).code, 2);

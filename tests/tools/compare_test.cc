@@ -58,21 +58,21 @@ TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
   EXPECT_EQ(result.code, 0) << "a violated consistency level is a result, not a failure";
   EXPECT_THAT(result.out, HasSubstr("  raft  "));
   EXPECT_TRUE(Matches(result.out, "  linearizable",
-                      " +violated 0 of 6 [0-9 ]+violated [1-6] of 6 [0-9 ]+violated [1-6] of 6.*"))
+                      " +violated 0 of 6 [0-9, ]+violated [1-6] of 6 [0-9, ]+violated [1-6] of 6.*"))
       << result.out;
   for (const std::string weaker :
        {"sequential", "causal-convergence", "causal-memory", "causal", "pram", "writes-follow-reads",
         "monotonic-writes", "monotonic-reads", "read-your-writes", "convergence"}) {
-    EXPECT_TRUE(Matches(result.out, "  " + weaker + " ", "( *violated 0 of 6 [0-9 ]+){3}")) << weaker;
+    EXPECT_TRUE(Matches(result.out, "  " + weaker + " ", "( *violated 0 of 6 [0-9, ]+){3}")) << weaker;
   }
   EXPECT_TRUE(Matches(result.out, "  invariants", "( +violated 0 of 6){3}")) << result.out;
 }
 
 // ---- without consensus ---------------------------------------------------------------------------
 
-const std::string kNo = " +violated [1-4] of 4 +[0-9 ]+", kYes = " +violated 0 of 4 +[0-9 ]+",
+const std::string kNo = " +violated [1-4] of 4 +[0-9, ]+", kYes = " +violated 0 of 4 +[0-9, ]+",
                   kEither = " +violated [0-4] of 4.*";
-const std::string kAlways = " +100.0 % of +[0-9 ]+";
+const std::string kAlways = " +100.0 % of +[0-9, ]+";
 
 Result CompareAvailable(const std::string& protocols) {
   return Faultline("compare always_available --protocols " + protocols + " --progress never --seeds 1..4");
@@ -171,8 +171,8 @@ TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   EXPECT_TRUE(Matches(result.out, "  recovery timeout", " +300.000 ms +200.000 ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  of the fault phase", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9 ]+[.][0-9] +[0-9 ]+[.][0-9]")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  stored by all the core", " +[0-9 ]+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9, ]+[.][0-9] +[0-9, ]+[.][0-9]")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  stored by all healed nodes", " +[0-9, ]+")) << result.out;
   for (const std::string of_clients : {"linearizable", "network whole", "CAP trade-off", "partitions had", "writes"}) {
     EXPECT_THAT(result.out, Not(HasSubstr(of_clients)));
   }
@@ -195,13 +195,13 @@ TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
   const Result result =
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
   EXPECT_LE(result.code, 2) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  linearizable", "( +violated 0 of [0-9 ]+){2}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  linearizable", "( +violated 0 of [0-9, ]+){2}")) << result.out;
   const std::regex patience("  recovery timeout +([0-9. ]+ ms to [0-9. ]+ ms) +([0-9. ]+ ms to [0-9. ]+ ms)");
   std::smatch found;
   const std::string line = LineOf(result.out, "  recovery timeout");
   ASSERT_TRUE(std::regex_match(line, found, patience)) << result.out;
   EXPECT_EQ(found[1].str(), found[2].str());
-  EXPECT_TRUE(Matches(result.out, "  emitted", " +[0-9 ]+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  emitted", " +[0-9, ]+")) << result.out;
 }
 
 // The faults of `run swarm` name Raft's facts and messages, and last for multiples of its timeout.
@@ -318,7 +318,7 @@ TEST(Compare, ANewlyRegisteredProtocolIsComparedByDefaultAndByName) {
   Join("later", [](const Job&, sim::Report&) {});
   const Outcome named = Compared({"raft", "later:reads=follower:heartbeat=40ms"});
   EXPECT_EQ(named.code, kAsExpected) << named.out;
-  EXPECT_TRUE(Matches(named.out, "  linearizable", " +violated 0 of 2 [0-9 ]+violated 2 of 2 .*")) << named.out;
+  EXPECT_TRUE(Matches(named.out, "  linearizable", " +violated 0 of 2 [0-9, ]+violated 2 of 2 .*")) << named.out;
   const Outcome all = Compared({});
   for (const std::string name : {"later ", "raft:reads=strong", "raft:reads=follower"}) {
     EXPECT_THAT(all.out, HasSubstr(name));
@@ -372,7 +372,7 @@ TEST(Compare, AViolatedInvariantIsNamedAndExitsWithOne) {
 
 TEST(Compare, TheDefaultSampleRefutesReadsAtTheLeader) {
   const std::string out = Faultline("compare consistency --protocols raft,raft:reads=leader --quiet").out;
-  EXPECT_TRUE(Matches(out, "  linearizable", " +violated 0 of 20 [0-9 ]+violated [1-9][0-9]? of 20 .*")) << out;
+  EXPECT_TRUE(Matches(out, "  linearizable", " +violated 0 of 20 [0-9, ]+violated [1-9][0-9]? of 20 .*")) << out;
   EXPECT_THAT(out, Not(testing::ContainsRegex("yes|holds")));
 }
 

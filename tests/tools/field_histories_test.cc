@@ -43,7 +43,7 @@ TEST(FieldHistories, AreInconclusiveIfNoOperationSucceeded) {
 }
 
 TEST(FieldHistories, QueuesAndSetsNeedNoSearch) {
-  EXPECT_TRUE(Gives(CheckFile("backlog.edn --model queue --max-steps 1"), 0, "holds  judged 120 of 120"));
+  EXPECT_TRUE(Gives(CheckFile("backlog.edn --model queue --max-steps 1"), 0, "holds  checked 120 of 120"));
   EXPECT_TRUE(Gives(CheckFile("set-timeouts.edn --model set --max-steps 1"), 1, "31 is lost"));
   EXPECT_TRUE(Gives(CheckFile("broadcast.edn --model set"), 0, "holds"));
 }

@@ -124,7 +124,7 @@ TEST_F(FirstScenario, EveryReportTellsTheLostSpans) {
   Exits(1, "run --set expect.max_dropped=0% " + lossy);
 
   const std::string total =
-      Found("([0-9][0-9 ]* unacknowledged; [0-9 ]+ traces)", FirstLine(Exits(0, "run --seeds 1..3 " + lossy)));
+      Found("([0-9][0-9, ]* unacknowledged; [0-9, ]+ traces)", FirstLine(Exits(0, "run --seeds 1..3 " + lossy)));
   EXPECT_THAT(Exits(0, "fuzz --runs 3 --junit fuzz.xml " + lossy), AllOf(HasSubstr(total), HasSubstr("in 3 runs")));
   EXPECT_THAT(Read("fuzz.xml"), HasSubstr("in 3 runs"));
   EXPECT_THAT(Exits(0, "merge found"), HasSubstr(total));

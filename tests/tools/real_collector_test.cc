@@ -1,4 +1,4 @@
-// The model beside measurements of the OpenTelemetry Collector 0.156.0 (method: docs/collectors/collector-model.md).
+// The model beside measurements of the OpenTelemetry Collector 0.156.0 (method: docs/development/collector.md).
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 

@@ -148,7 +148,7 @@ TEST_F(Runs, AMonitorThatAbandonedItsCheckSaysWhy) {
     report.monitors.push_back({"sequential-consistency", sim::Outcome::kInconclusive, 0, "more than 7 steps"});
     return report;
   };
-  EXPECT_THAT(Run(gave_up, {2, 2}).out, HasSubstr("judged 0  more than 7 steps\n"));
+  EXPECT_THAT(Run(gave_up, {2, 2}).out, HasSubstr("0 checks  more than 7 steps\n"));
 }
 
 TEST_F(Runs, AMonitorWithZeroChecksExitsWithTwo) {
@@ -175,7 +175,7 @@ TEST_F(Runs, AMonitorWithNothingToCheckPassesUnlessRequiredOrNoFaultHadAnEffect)
   };
   const Result result = Run(quiet, {2, 2});
   EXPECT_EQ(result.code, kAsExpected);
-  EXPECT_THAT(result.out, HasSubstr("  leader-completeness          not exercised   judged 0  nobody was elected\n"));
+  EXPECT_THAT(result.out, HasSubstr("  leader-completeness          not exercised  nobody was elected\n"));
   EXPECT_THAT(Run(quiet, {2, 5}).out, HasSubstr("4 not exercised: nobody was elected\n"));
   EXPECT_EQ(Run(quiet, {2, 2}, "expect { holds: \"leader-completeness\" }").code, kInconclusive);
   const std::string crash = "faults { kind: \"crash\" at: \"1s\" lasts: \"1s\" }";

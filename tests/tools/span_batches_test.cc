@@ -38,7 +38,7 @@ TEST(SpanBatches, EveryCollectorStoresEverySpanOnce) {
 
 TEST(SpanBatches, PowerFailuresBlockCollectorsButLoseNoSpan) {
   const std::string text = Passes("run finalize_spans");
-  EXPECT_THAT(text, ContainsRegex("trace-completeness +holds +judged [1-9]"));
+  EXPECT_THAT(text, ContainsRegex("trace-completeness +holds +[1-9]"));
   EXPECT_THAT(text, ContainsRegex("crash +2 windows +2 effects"));
   EXPECT_THAT(text, ContainsRegex("blocked +[1-9]"));
 }

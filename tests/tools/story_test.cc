@@ -40,7 +40,7 @@ void PrintTo(const Case& told, std::ostream* out) { *out << told.name; }
 Case LostOn(const std::string& protocol) {
   return {"lost_span_" + protocol,
           {"service-0 emits the span", "n0 receives the span from service-0", "n0 acknowledges the span", "n0 crashes",
-           "with cluster.disk.no_sync, no answer had waited for the disk", "n0 restarts"}};
+           "not synced: cluster.disk.no_sync turns fsync off", "n0 restarts"}};
 }
 
 class Story : public testing::TestWithParam<Case> {};

@@ -1,5 +1,5 @@
 // Known defects: ways in which the real Collector loses spans although a requirement is met. The model lacks them, or
-// they need more faults than a trial has. docs/findings/tracing.md has the evidence, under the same titles.
+// they need more faults than a trial has. docs/findings/defects.md has the evidence, under the same titles.
 #pragma once
 
 #include <string>

@@ -1,5 +1,5 @@
-// AssemblerAccount: when and how one assembler must decide (docs/collectors/tiers.md). Its spans are on disk, so the
-// account outlives the process.
+// AssemblerAccount: when and how one assembler must decide (docs/development/collector.md). Its spans are on disk, so
+// the account outlives the process.
 #pragma once
 
 #include <algorithm>

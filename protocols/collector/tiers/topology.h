@@ -1,6 +1,6 @@
 // Topology: the tiers of collectors between applications and their backend, and how each is configured.
 //
-// Names and defaults are those of the OpenTelemetry Collector's components. docs/collectors/tiers.md marks faultline's
+// Names and defaults are those of the OpenTelemetry Collector's components. docs/reference/fields.md marks faultline's
 // additions.
 #pragma once
 
@@ -40,7 +40,7 @@ struct Nodes {
   }
 };
 
-// The heap that a collector needs for the spans in its memory. docs/collectors/collector-model.md has the measurements.
+// The heap that a collector needs for the spans in its memory. docs/development/collector.md has the measurements.
 struct MemoryConfig {
   std::uint32_t span_bytes = 180;
   bool measured = true;               // false: a span costs only `span_bytes`

@@ -1,4 +1,4 @@
-// Facts of the collectors between applications and their backend (docs/collectors/tiers.md).
+// Facts of the collectors between applications and their backend (docs/collectors/collector-model.md).
 #pragma once
 
 #include <array>

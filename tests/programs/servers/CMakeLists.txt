@@ -18,12 +18,11 @@ add_test(NAME server.postgres_errors COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOUR
 
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
-add_test(NAME server.programs_guide COMMAND ${GUIDE} servers/programs ${FAULTLINE_PROGRAM} etcd nats-server python3)
 add_test(NAME server.services_guide COMMAND ${GUIDE} collectors/services ${FAULTLINE_PROGRAM} node
   ${CMAKE_SOURCE_DIR}/build/services/ ${CMAKE_SOURCE_DIR}/docs/examples/services/)
 add_test(NAME server.flaky_tests COMMAND ${GUIDE} guides/flaky-tests ${FAULTLINE_PROGRAM} g++)
 add_test(NAME server.packs_guide COMMAND ${GUIDE} servers/packs ${FAULTLINE_PROGRAM} nats-server python3)
-set_tests_properties(server.programs_guide server.services_guide server.flaky_tests server.packs_guide
+set_tests_properties(server.services_guide server.flaky_tests server.packs_guide
   PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 foreach(property useless_subjects collector_configurations)

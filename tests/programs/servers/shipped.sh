@@ -21,7 +21,7 @@ cat out
 if [ "$status" = 3 ] && [ -z "${CI-}" ] && grep -q 'apt.* install' out; then exit 77; fi
 [ "$status" = 0 ] || fail "exit status $status"
 for line in 'partition +1 window +[1-9]' 'pause +1 window +1 effect' 'crash +2 windows +[2-9] effects' \
-  'clock_step +1 window +1 effect' 'judged [1-9][0-9][0-9]' 'no-crash +holds' 'progress +holds' 'restart +holds'; do
+  'clock_step +1 window +1 effect' '[1-9][0-9][0-9] checks' 'no-crash +holds' 'progress +holds' 'restart +holds'; do
   grep -Eq "$line" out || fail "no line matches /$line/"
 done
 
