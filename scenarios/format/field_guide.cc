@@ -138,7 +138,8 @@ struct Offers {
   }
 };
 
-// The fields of the block count most, then those below it, and shallow ones more than deep ones.
+// The fields of the block count most, then those below it, and shallow ones more than deep ones. A guess of
+// several words seldom means a whole block.
 Offers OffersIn(const std::string& block, std::string_view guess) {
   constexpr int kOwn = 35, kBelow = 10, kPerLevel = 8;
   Offers offers;
@@ -147,7 +148,8 @@ Offers OffersIn(const std::string& block, std::string_view guess) {
     const std::string name(entry.field->name()), around = BlockOf(entry.path);
     const bool is_own = around == block, is_below = entry.path.starts_with(block + ".");
     if (!offered.insert(entry.field).second && !is_own && !is_below) continue;
-    const int bonus = is_own ? kOwn : (is_below ? kBelow : 0) - kPerLevel * static_cast<int>(DepthOf(entry.path));
+    int bonus = is_own ? kOwn : (is_below ? kBelow : 0) - kPerLevel * static_cast<int>(DepthOf(entry.path));
+    if (entry.field->message_type() != nullptr && guess.find('_') != std::string_view::npos) bonus -= kOwn;
     offers.Add({name, entry.description, around, bonus}, is_own ? "\"" + name + "\"" : entry.path);
   }
   for (const sim::FaultKind* kind : sim::FaultKinds()) {

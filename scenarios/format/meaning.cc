@@ -30,6 +30,7 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "clock time ntp",
     "disk storage volume fs io",
     "sync fsync flush",
+    "full enospc space capacity",
     "wipe erase empty amnesia",
     "duration length lasts long time for until",
     "every interval period frequency rate repeat periodic",
@@ -49,6 +50,7 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "config setting configuration option parameter param arg argument",
     "summary description name title comment",
     "max most limit maximum cap",
+    "second rate qps rps throughput",
     "min least minimum",
     "region zone datacenter dc site",
     "trace span tracing telemetry",
@@ -135,7 +137,7 @@ int PointsOf(const Guess& guess, const Described& candidate) {
     for (const std::string& part : name) {
       if (part == word.first || is_synonym(part)) matched.insert(part);
     }
-    is_described |= description.contains(word.first);
+    is_described |= word.first.size() >= kShortestStem && description.contains(word.first);
     points += std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
                         in(description, kInDescription, kSynonymInDescription)});
   }
@@ -168,8 +170,7 @@ std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vec
 }
 
 bool IsTypo(std::string_view guess, std::string_view name) {
-  constexpr std::size_t kMostEdits = 2, kLettersPerEdit = 3;
-  return !name.empty() && core::EditDistance(guess, name) <= std::min(kMostEdits, guess.size() / kLettersPerEdit);
+  return !name.empty() && guess.size() >= meaning::kShortestStem && core::EditDistance(guess, name) <= 1;
 }
 
 std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates) {

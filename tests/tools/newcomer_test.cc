@@ -77,6 +77,7 @@ TEST_F(Newcomer, AWrongCommandPointsToTheRightOne) {
 TEST_F(Newcomer, ListShowsItsListsTheFieldsAndTheAllowedValues) {
   EXPECT_THAT(Exits(0, "list"), AllOf(HasSubstr("protocols"), HasSubstr("fields")));
   EXPECT_THAT(Exits(0, "list fields cluster.clock"), AllOf(HasSubstr("offset: \"0s\""), Not(HasSubstr("protocol"))));
+  EXPECT_THAT(Exits(0, "list fields run"), AllOf(HasSubstr("duration"), Not(HasSubstr("cluster {"))));
   EXPECT_THAT(Exits(3, "list fields cluster.clocks"), HasSubstr("did you mean \"clock\""));
   EXPECT_THAT(Exits(0, "list partition"),
               AllOf(ContainsRegex("parameter +default +meaning"), HasSubstr("allowed: both, ")));

@@ -193,36 +193,37 @@ std::string OtherCommandsWith(const CLI::App& root, const std::string& option) {
   return commands.empty() ? "" : "\n  other commands have it: " + absl::StrJoin(commands, ", ");
 }
 
-// "--nodes" may stand for a field of the scenario.
-std::string AsSetting(const std::string& option) {
-  constexpr std::size_t kMostOffered = 2;
+// "--nodes" may stand for a field of the scenario. With `by_meaning`, so may "--replicas".
+std::string AsSetting(const std::string& option, bool by_meaning) {
   constexpr int kPerLevel = 25;
   std::vector<scenarios::Described> fields;
+  const std::string name =
+      absl::StrReplaceAll(option.substr(std::min(option.find_first_not_of('-'), option.size())), {{"-", "_"}});
   for (const scenarios::FieldEntry& entry : scenarios::AllFields()) {
     const auto depth = static_cast<int>(std::ranges::count(entry.path, '.'));
     const bool can_be_set = entry.field->message_type() == nullptr && !entry.path.starts_with("faults.");
-    fields.push_back({can_be_set ? std::string(entry.field->name()) : "", "", entry.path, -kPerLevel * depth});
+    if (can_be_set && (entry.field->name() == name || (by_meaning && depth <= 2 && !entry.field->is_repeated())))
+      fields.push_back({std::string(entry.field->name()), "", entry.path, -kPerLevel * depth});
   }
-  std::vector<std::string> offers;
-  for (const std::size_t place : scenarios::ClosestInMeaning(option, fields, kMostOffered))
-    offers.push_back("--set " + fields[place].context + "=...");
-  return offers.empty() ? "" : "\n  to change the scenario: " + absl::StrJoin(offers, " or ");
+  const std::vector<std::size_t> best = scenarios::ClosestInMeaning(option, fields, 1);
+  return best.empty() ? "" : "\n  to change the scenario: --set " + fields[best.front()].context + "=...";
 }
 
 // The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest options.
 std::string Unknown(const CLI::App& root, const CLI::App& command, const std::string& word) {
-  std::vector<scenarios::Described> known = OptionsOf(command);
+  const std::vector<scenarios::Described> known = OptionsOf(command);
   const std::string typed = word.substr(0, word.find('='));
   std::string text = "unknown argument \"" + scenarios::Printable(word) + "\"";
   if (!typed.starts_with("-")) return text;
   const bool takes_sets = std::ranges::count(known, "--set", &scenarios::Described::name) > 0;
   const std::string elsewhere = OtherCommandsWith(root, typed);
-  const std::string setting = takes_sets && elsewhere.empty() ? AsSetting(typed) : "";
+  std::vector<scenarios::Described> names = known;
+  for (scenarios::Described& option : names) option.description.clear();
+  const bool resembles_option = !scenarios::DidYouMeanOneOf(typed, names).empty();
+  const std::string setting = takes_sets && elsewhere.empty() ? AsSetting(typed, !resembles_option) : "";
   // A word that only occurs in an option's description is weaker evidence than either of those.
-  if (!elsewhere.empty() || !setting.empty()) {
-    for (scenarios::Described& option : known) option.description.clear();
-  }
-  return text + scenarios::DidYouMeanOneOf(typed, known) + elsewhere + setting;
+  return text + scenarios::DidYouMeanOneOf(typed, elsewhere.empty() && setting.empty() ? known : names) + elsewhere +
+         setting;
 }
 
 int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {
@@ -275,6 +276,7 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   CLI::App root("A deterministic simulator for distributed systems: same scenario, same seed, same run.",
                 ProgramName());
   root.formatter_fn(HelpOf);
+  root.require_subcommand(0, 1);  // in `list fields run`, the last word is no command
   const bool optimised = FAULTLINE_IS_OPTIMISED && !internal::has_unoptimised_protocol;
   root.set_version_flag("--version", "faultline " + std::string(Version()) + (optimised ? "" : " (unoptimised)"));
   root.footer(WithProgramName(

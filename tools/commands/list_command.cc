@@ -285,7 +285,8 @@ int ListOneEntry(const ListOptions& options) {
 }  // namespace
 
 int ListCommand(const ListOptions& options) {
-  if (options.what.empty() && options.output.json) return PrintErrors(absl::InvalidArgumentError("--format json: name a list"));
+  if (options.what.empty() && options.output.json)
+    return PrintErrors(absl::InvalidArgumentError("--format json: name a list"));
   if (options.what.empty()) {
     Print(std::string(kListOfLists));
     return kAsExpected;
@@ -321,7 +322,6 @@ void DescribeList(Command& command) {
   command.AddOutput(options.output, "also list the parameters, facts and messages of each item");
   command.SetFooter(
       "Examples:\n"
-      "  faultline list raft\n"
       "  faultline list fields faults\n"
       "  faultline list always_available >mine.txtpb");
 }
