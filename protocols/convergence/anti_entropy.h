@@ -299,7 +299,7 @@ struct AntiEntropy {
     if (IsLarge(context()) && ends_answer && std::ranges::any_of(updates, is_new)) ++budgets[from].repairs;
     for (const Update<M>& update : updates) Learn(from, update, env);
     if (!known || context().Covers(*known)) return;
-    // A late answer leaves out what our old disk had. Any answer may leave out a tombstone that it had confirmed.
+    // A late answer leaves out the updates of our old disk. Any answer may leave out a tombstone that it had confirmed.
     if (replica.new_disks > 0) return AskForStore(from, env);
     known->ForEachBeyond(context(), [&](const Dot& dot) { Replica<M>::AnnounceKnown(dot, env); });
     Persist(Known{*known}, env);

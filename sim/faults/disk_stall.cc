@@ -30,7 +30,7 @@ using Form = FaultParameter::Form;
 extern const FaultKind disk_stall;
 const FaultKind disk_stall{
     .name = "disk_stall",
-    .summary = "syncs of the victims take longer; effects: syncs delayed",
+    .summary = "a delay is added to each sync of the victims; effects: syncs delayed",
     .targets = "any",
     .parameters = {{"by", Form::kDuration, "50ms..500ms", "delay added to each sync", "0s..1h", "1ms..5s"}},
     .begin = Begin,

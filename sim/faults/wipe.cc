@@ -40,9 +40,7 @@ using Form = FaultParameter::Form;
 extern const FaultKind wipe;
 const FaultKind wipe{
     .name = "wipe",
-    .summary =
-        "the victims lose power and come back with empty disks; effects: disks wiped, or crashes before "
-        "anything was written",
+    .summary = "the victims lose power and come back with empty disks; effects: disks wiped, even empty ones",
     .targets = "any",
     .parameters = {kMailParameter},
     .begin = Begin,

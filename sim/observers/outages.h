@@ -26,7 +26,7 @@
 
 namespace sim {
 
-// What an outage is depends on the scenario's links and disks, and on no timer of the protocol.
+// The threshold depends on the scenario's links and disks, and on no timer of the protocol.
 struct OutageRule {
   core::Duration threshold{};  // a period up to this long is no outage
   bool loses_inside = false;   // links between members lose packets, so a member may lose a request that it passes on

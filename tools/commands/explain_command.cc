@@ -76,7 +76,6 @@ int ExplainCommand(const ExplainOptions& options) {
                  .any_run = run->recorded_violation.empty() || !options.run.sets.empty(),
                  .steps = lists_steps || options.output.json,
                  .in_words = !options.output.json,
-                 .effects = options.output.json,
                  .odds_up_to_events = options.odds_of_programs ? UINT64_MAX : kOddsUpToEvents,
                  .before_odds = tell};
   absl::StatusOr<Explanation> explanation = Explain(experiment, run->seed, how);

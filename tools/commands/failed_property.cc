@@ -41,9 +41,8 @@ std::string StoryOf(const std::string& path) {
   const std::uint64_t seed = file->seed;
   const absl::StatusOr<Experiment> experiment = Prepare(*std::move(file));
   const absl::StatusOr<Explanation> told =
-      experiment.ok()
-          ? Explain(*experiment, seed, {.runs = 0, .any_run = true, .steps = false, .in_words = true, .effects = false})
-          : experiment.status();
+      experiment.ok() ? Explain(*experiment, seed, {.runs = 0, .any_run = true, .steps = false, .in_words = true})
+                      : experiment.status();
   return told.ok() ? ExplainedStory(*told, false, {}) : std::string(told.status().message()) + "\n";
 }
 

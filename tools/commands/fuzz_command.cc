@@ -198,7 +198,7 @@ class FuzzSession {
   std::string NewOfLate();
   void ShowProgress(std::uint64_t made);
   void Announce(const FuzzTarget& target, const sim::Report& report, const std::string& file);
-  void Confirming(const FuzzTarget& target, std::uint64_t seed, const std::string& monitor);
+  void Confirming(const FuzzTarget& target, std::uint64_t seed);
   bool Discover(const Discovery& discovery);
   void Leave(const FuzzTarget& target, const sim::Report& report);
   void Hear(const FuzzTarget& target, const sim::Report& report);
@@ -318,10 +318,11 @@ void FuzzSession::Announce(const FuzzTarget& target, const sim::Report& report, 
   std::fprintf(stderr, "%s\n", scenarios::Printable(line).c_str());
 }
 
-void FuzzSession::Confirming(const FuzzTarget& target, std::uint64_t seed, const std::string& monitor) {
-  if (options_.output.quiet || !remarked_.insert(target.name() + " confirming " + monitor).second) return;
+void FuzzSession::Confirming(const FuzzTarget& target, std::uint64_t seed) {
+  if (options_.output.quiet || !remarked_.insert(target.name() + " confirming").second) return;
   progress_.Clear();
-  PrintNote(absl::StrCat(target.name(), ", seed ", seed, ": violates ", monitor, "; running it again to confirm that"));
+  PrintNote(
+      absl::StrCat(target.name(), ", seed ", seed, ": has a violation; running it again to confirm that it repeats"));
 }
 
 // Returns whether the campaign should continue.

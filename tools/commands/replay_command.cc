@@ -268,7 +268,8 @@ std::string ProgramsLine(const Replayed& replayed) {
 
 // The result, and then each clause of its evidence on a line of its own.
 std::string FixedText(const FixCheck& check, const std::string& explanation) {
-  std::string text = "this run and " + Grouped(check.held) + " others hold\n";
+  std::string text = "this run and " + Grouped(check.held) + " others hold";
+  text += check.violated > 0 ? ", but another invariant is violated in " + Count(check.violated, "run") + "\n" : "\n";
   for (const absl::string_view clause : absl::StrSplit(explanation, "; ")) absl::StrAppend(&text, "    ", clause, "\n");
   return text;
 }
@@ -630,7 +631,6 @@ void DescribeReplay(Command& command) {
   command.AddOutput(options.output);
   command.SetFooter(
       "Examples:\n"
-      "  faultline replay first.seed\n"
       "  faultline replay first.seed --set cluster.disk.write_back= --expect holds\n"
       "  faultline replay tests/seeds --expect holds --allow-empty");
 }

@@ -149,6 +149,8 @@ class RunSession {
   bool text() const { return !options_.output.json; }
   bool many() const { return !seeds_.single(); }
   bool brief() const { return !options_.output.verbose; }
+  // A story is cut to fit a screen. A log has room for all of it.
+  bool fits_screen() const { return brief() && ScreenWidth() > 0; }
   void Worsen(int code) { exit_code_ = Worse(exit_code_, code); }
 
   const RunOptions& options_;
@@ -271,19 +273,19 @@ void RunSession::ShowStory() {
                                                   .extras = {.timeline = story::kWithoutFields}});
   if (!again) return;
   const story::Story story = ways().tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded));
-  const std::size_t most = brief() ? kBriefLines : story.most_explained;
+  const std::size_t most = fits_screen() ? kBriefLines : story.most_explained;
   Print(StoryText(story, most, style_));
-  if (story.trace && !brief()) Print(WaterfallText(*story.trace, false));
+  if (story.trace && !fits_screen()) Print(WaterfallText(*story.trace, false));
   if (const std::string rest = LeftOutOfStory(story, most); !rest.empty()) Print("left out      " + rest + "\n");
   Print(ClientsView(kept_->violation->monitor, recorded));
 }
 
 std::string RunSession::StoryOfProtocols() const {
-  constexpr std::size_t kBriefLines = 12;
+  constexpr std::size_t kBriefLines = 7;
   const absl::StatusOr<Explanation> told = Explain(
       experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false, .effects = false});
   if (!told.ok() || !told->story) return "";
-  return StoryText(*told->story, brief() ? kBriefLines : told->story->most_explained, style_);
+  return StoryText(*told->story, fits_screen() ? kBriefLines : told->story->most_explained, style_);
 }
 
 // A story needs a recording of the whole run. A long run gets its last lines instead.

@@ -116,7 +116,7 @@ class Piece {
     if (!is_unconfirmed && !plan_.IsRepeated(run)) return report;
     if (is_unconfirmed && !report->as_expected) {
       const std::scoped_lock lock(mutex_);
-      unconfirmed_.emplace_back(run, report->violation->monitor);
+      unconfirmed_.push_back(run);
     }
     const absl::StatusOr<sim::Report> again = Run(target.experiment, request);
     if (StopRequested()) return absl::CancelledError();
@@ -129,8 +129,8 @@ class Piece {
   // In the calling thread.
   void TellUnconfirmed() {
     const std::scoped_lock lock(mutex_);
-    for (const auto& [run, monitor] : std::exchange(unconfirmed_, {})) {
-      if (callbacks_.confirming) callbacks_.confirming(plan_.TargetOf(run), plan_.SeedOf(run), monitor);
+    for (const std::uint64_t run : std::exchange(unconfirmed_, {})) {
+      if (callbacks_.confirming) callbacks_.confirming(plan_.TargetOf(run), plan_.SeedOf(run));
     }
   }
 
@@ -277,8 +277,8 @@ class Piece {
   FuzzResults results_;
   const FuzzCallbacks& callbacks_;
   std::mutex mutex_;
-  std::vector<std::pair<std::uint64_t, std::string>> unconfirmed_;  // runs and their invariants; guarded by `mutex_`
-  std::uint64_t made_ = 0;                                          // runs, in this piece
+  std::vector<std::uint64_t> unconfirmed_;  // runs; guarded by `mutex_`
+  std::uint64_t made_ = 0;                  // runs, in this piece
   bool enough_ = false;
 };
 

@@ -75,8 +75,8 @@ struct FuzzCallbacks {
   std::function<void(const ShrinkOutcome&)> shrinking{};  // called between the shrinker's runs, before `progress`
   // By the target's name. The piece adds its runs of programs, and skips seeds accordingly. Null: it skips none.
   std::map<std::string, RepeatRates>* rates = nullptr;
-  // Gets the seed and the invariant of a violation by programs, while its run is repeated.
-  std::function<void(const FuzzTarget&, std::uint64_t, const std::string&)> confirming{};
+  // Gets the seed of a violation by programs, while its run is repeated.
+  std::function<void(const FuzzTarget&, std::uint64_t)> confirming{};
 };
 
 // Runs the next piece of the campaign, up to run number `until`. On return, `results` holds all work done so far and

@@ -206,7 +206,8 @@ class AnswersPage {
     const std::string run = (is_saved ? subject_.saved : "runs.txtpb") + ":" + names[names.size() > 1 ? 1 : 0];
     Add("see a run",
         absl::StrCat(is_saved ? "" : "add --save runs.txtpb, then: ", ProgramName(), " view ", ShellQuoted(run)));
-    if (is_saved) Add("", absl::StrCat(absl::StrJoin(names, " "), "; NAME", kChangedRun, " has the changes"));
+    if (is_saved)
+      Add("", absl::StrCat(absl::StrJoin(names, " "), "; add ", kChangedRun, " to a name for its run with the fix"));
   }
 
   [[nodiscard]] std::string Verdicts() const {

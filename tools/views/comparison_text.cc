@@ -225,7 +225,7 @@ void AddTransactions(Rows& rows) {
   add("  transactions", &Counts::blocked);
   add("  longest", &Counts::longest);
   add("  locks held", &Counts::locks);
-  add("  for, all together", &Counts::lock_time);
+  add("  total time held", &Counts::lock_time);
 }
 
 void AddInvariants(Rows& rows) {

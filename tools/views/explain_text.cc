@@ -337,9 +337,8 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
   for (const Counterfactual& part : ablation.parts) {
     std::string line = describe(part.part, part.place);
     line.resize(std::max<std::size_t>(line.size(), 40), ' ');
-    text += line + "  " + std::string(AblationLabel(part, ablation)) + " (violated by " + std::to_string(part.without) +
-            " of " + std::to_string(ablation.seeds) + " seeds without it, " + std::to_string(ablation.with_all) +
-            " with it";
+    absl::StrAppend(&text, line, "  ", std::string(AblationLabel(part, ablation)), " (", ablation.with_all, " of ",
+                    ablation.seeds, " seeds fail with it, ", part.without, " without it");
     if (part.errors > 0) text += "; " + std::to_string(part.errors) + " ended with an error without it";
     text += ")\n";
   }

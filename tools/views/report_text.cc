@@ -453,9 +453,11 @@ std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const
   }
   Summary totals;
   totals.Add(report);
+  const std::string halted =
+      report.halted > 0 ? Label("disk") + Count(report.halted, "node") + " halted, with a damaged disk\n" : "";
   return VerdictLine(plan, report, style) + ClusterLine(plan, report) + FirstLines(violated + undecided + unchecked) +
-         TotalLines(totals, style) + LoadLines(plan, report) + CausalityLine(report) + FirstLines(NoteLines(report)) +
-         Label("digest") + core::ToHex(report.digest) + "\n";
+         TotalLines(totals, style) + halted + LoadLines(plan, report) + CausalityLine(report) +
+         FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
 }
 
 std::string BriefSeedLine(const sim::Report& report, const Style& style) {

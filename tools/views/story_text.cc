@@ -57,6 +57,12 @@ std::string FittedSentence(const std::string& sentence, std::size_t width) {
   return absl::StrJoin(WrappedRows(sentence, width - kIndent - 2, SIZE_MAX), "\n" + std::string(kIndent + 2, ' '));
 }
 
+// A handler of a protocol changes many fields, and its facts say what matters. After a restart or at the end, the
+// fields are the news. So are the effects of a collector's steps.
+bool NeedsEffects(const story::Story& story, const story::Line& line) {
+  return story.trace || line.kind == story::Kind::kStart || line.detail == story::Detail::kFinalState;
+}
+
 // In a file or a pipe, each step has one line. A terminal with colours gets indented rows.
 std::string EffectsText(const story::Line& line, std::size_t width) {
   constexpr std::size_t kIndent = 25, kLeastRoom = 40;
@@ -125,7 +131,7 @@ std::string StoryText(const story::Story& story, std::size_t most, const Style& 
     told = FittedSentence(told, style.color ? ScreenWidth() : 0);
     if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
     if (story::IsLoss(*line) || line->proves) told = style.Bad(told);
-    told += EffectsText(*line, style.color ? ScreenWidth() : 0);
+    if (NeedsEffects(story, *line)) told += EffectsText(*line, style.color ? ScreenWidth() : 0);
     text += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
     text.append(line->proves ? " * " : "   ").append(told).append("\n");
   }
