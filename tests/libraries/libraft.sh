@@ -53,7 +53,7 @@ case $2 in
     mv out unmodified.json
     wants 1 digest env LIBRAFT_CORRECT= "$corrected" "$@" --seeds 1..300 --format json
     cmp out unmodified.json
-    wants 0 '1 000 as expected' env LIBRAFT_CORRECT=all "$corrected" "$@" --seeds 1..1000
+    wants 0 '1,000 as expected' env LIBRAFT_CORRECT=all "$corrected" "$@" --seeds 1..1000
     # Each of these runs once showed a mistake of the wrapper or of a correction.
     for file in "$example"/../../../tests/libraries/libraft_holds/*.seed; do
       wants 0 FIXED env LIBRAFT_CORRECT=all "$corrected" replay "$file" --expect holds

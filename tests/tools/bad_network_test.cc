@@ -131,13 +131,13 @@ TEST_F(BadNetwork, SpansThatTheClusterLosesHaveTheirPlace) {
 TEST_F(BadNetwork, DuplicatesAreCountedAndCanBeLimited) {
   EXPECT_EQ(Number("extra_copies", "slow-backend"), 4'744 - 3'021);
   EXPECT_THAT(Said(1, "slow-backend", "--set expect.max_duplicated=1%"), HasSubstr("VIOLATED  duplicate-spans"));
-  EXPECT_THAT(Said(0, "slow-backend", "--set expect.max_duplicated=0% --set faults="),
+  EXPECT_THAT(Said(0, "slow-backend", "--set expect.max_duplicated=0% --set faults= --verbose"),
               ContainsRegex("duplicate-spans +holds"));
 }
 
 TEST_F(BadNetwork, AScenarioCanRequireWholeTraces) {
   const std::string limit = "--set expect.max_partial_traces=0% ";
-  EXPECT_THAT(Said(0, "one-percent", limit), ContainsRegex("partial-traces +holds"));
+  EXPECT_THAT(Said(0, "one-percent", limit + "--verbose"), ContainsRegex("partial-traces +holds"));
   EXPECT_THAT(Said(1, "one-percent", limit + "--set traces.transport=messages"), HasSubstr("VIOLATED  partial-traces"));
 }
 
@@ -189,8 +189,10 @@ TEST_F(BadNetwork, AnUnknownStateIsNoOtherEndOfALink) {
 
 TEST_F(BadNetwork, AClockStepsInTheChosenDirection) {
   for (const std::string seed : {"1", "2", "3", "4"}) {
-    EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=+1h' --seed " + seed), HasSubstr("1 forward"));
-    EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=-1h' --seed " + seed), HasSubstr("1 back"));
+    EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=+1h' --verbose --seed " + seed),
+                HasSubstr("1 forward"));
+    EXPECT_THAT(Said(0, "clock-ahead", "--set 'faults[0].params.by=-1h' --verbose --seed " + seed),
+                HasSubstr("1 back"));
   }
   EXPECT_THAT(Said(3, "clock-ahead", "--set 'faults[0].params.by=-1h..1h'"), HasSubstr("only a single length"));
 }
@@ -237,7 +239,8 @@ TEST_P(EmptyDisk, AMemberReturnsAfterAddMemberAndCatchesUp) {
 
 // Late answers that were meant for the old disk, forgotten tombstones and second replacements all occur here.
 TEST_P(EmptyDisk, MembersThatReturnAgainAndAgainBreakNoInvariant) {
-  Write("s.txtpb", Cluster("") + "faults { kind: 'wipe' every: '500ms..2s' lasts: '10ms..1s' targets: 'all' } " +
+  Write("s.txtpb", Cluster(GetParam() == "swim" ? "disk { budget: 'unrestricted' }" : "") +
+                       "faults { kind: 'wipe' every: '500ms..2s' lasts: '10ms..1s' targets: 'all' } " +
                        "faults { kind: 'add_member' every: '1s..2s' lasts: '500ms' targets: 'all' }");
   Exits(0, "fuzz s.txtpb --explore --runs 200 --no-shrink");
   if (GetParam() != "swim") Exits(0, "fuzz s.txtpb --explore --runs 200 --set cluster.config.conflicts=siblings");
@@ -248,7 +251,8 @@ INSTANTIATE_TEST_SUITE_P(Protocols, EmptyDisk, testing::Values("gossip", "causal
 
 TEST_F(BadNetwork, ANewDiskHidesNoLostSpan) {
   const std::string all_disks =
-      "cluster { protocol: 'gossip' disk { budget: 'unrestricted' } } traces { generated { every: '100ms' } } "
+      "cluster { protocol: 'gossip' disk { budget: 'unrestricted' } } traces { generated { services: 3 every: '100ms' "
+      "} } "
       "faults { kind: 'wipe' at: '10s' lasts: '1s' targets: 'all' } "
       "faults { kind: 'add_member' at: '12s' lasts: '1s' targets: 'all' }";
   Write("s.txtpb", all_disks);

@@ -64,7 +64,7 @@ TEST_F(Causes, ARunThatIsCutShortStaysInconclusive) {
 }
 
 TEST_F(Causes, AnInvariantWithoutChecksIsListedWithTheReason) {
-  const Result result = Faultline("run " + Verdict("recorded_only"));
+  const Result result = Faultline("run --verbose " + Verdict("recorded_only"));
   EXPECT_EQ(result.code, kInconclusive);
   EXPECT_THAT(result.out, HasSubstr("  context-causality            inconclusive  0 checks  not applicable: no "
                                     "application calls another one\n"));

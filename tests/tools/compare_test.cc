@@ -196,7 +196,7 @@ TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
   EXPECT_LE(result.code, 2) << result.out;
   EXPECT_TRUE(Matches(result.out, "  linearizable", "( +violated 0 of [0-9, ]+){2}")) << result.out;
-  const std::regex patience("  recovery timeout +([0-9. ]+ ms to [0-9. ]+ ms) +([0-9. ]+ ms to [0-9. ]+ ms)");
+  const std::regex patience("  recovery timeout +([0-9., ]+ ms to [0-9., ]+ ms) +([0-9., ]+ ms to [0-9., ]+ ms)");
   std::smatch found;
   const std::string line = LineOf(result.out, "  recovery timeout");
   ASSERT_TRUE(std::regex_match(line, found, patience)) << result.out;
@@ -228,7 +228,7 @@ TEST(RunHistory, IsDeterministicAndReadableByCheck) {
   const std::string run = "run consistency --seed 2 --set cluster.config.reads=follower --history ";
   const Result result = Faultline(run + folder.Path("a.jsonl"));
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_THAT(result.out, HasSubstr("judge         faultline check " + folder.Path("a.jsonl") + " --consistency all"));
+  EXPECT_THAT(result.out, HasSubstr("check         faultline check " + folder.Path("a.jsonl") + " --consistency all"));
   EXPECT_EQ(Faultline(run + folder.Path("b.jsonl") + " --jobs 3").code, 0);
   EXPECT_EQ(*scenarios::ReadFile(folder.Path("a.jsonl"), 1 << 24),
             *scenarios::ReadFile(folder.Path("b.jsonl"), 1 << 24));

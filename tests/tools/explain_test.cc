@@ -108,8 +108,8 @@ TEST(Explain, TheCommandPrintsTextOrJsonAndSetsTheExitCode) {
   EXPECT_THAT(json.out, HasSubstr("\"monitor\":\"acknowledged-is-durable\""));
   EXPECT_EQ(Faultline("run leader_crash --quiet --save " + folder.Path("fine.seed")).code, kAsExpected);
   const harness::Result fine = Faultline("explain " + folder.Path("fine.seed"));
-  EXPECT_EQ(fine.code, kUnexpected);
-  EXPECT_THAT(fine.out, HasSubstr("violates nothing now"));
+  EXPECT_EQ(fine.code, kAsExpected);
+  EXPECT_THAT(fine.out, HasSubstr("nothing is violated"));
   EXPECT_EQ(Faultline("explain " + folder.Path("none.seed")).code, kCouldNotRun);
 }
 

@@ -102,7 +102,7 @@ TEST_F(FirstScenario, WorkThatNeverEndsIsAViolationAtTheBound) {
 }
 
 TEST_F(FirstScenario, ALargeGossipClusterChecksQuiescence) {
-  const std::string run = "run first.txtpb --protocol gossip --set cluster.nodes=500 --set run.duration=10s";
+  const std::string run = "run first.txtpb --protocol gossip --set cluster.nodes=500 --set run.duration=10s --verbose";
   EXPECT_THAT(Exits(0, run), AllOf(ContainsRegex("quiescence +holds"), Not(HasSubstr("inconclusive"))));
   EXPECT_THAT(Exits(2, run + kCalm + " --set run.settle=5s"), ContainsRegex("quiescence +inconclusive.*run.settle="));
 }
@@ -115,11 +115,11 @@ TEST_F(FirstScenario, EveryReportTellsTheLostSpans) {
   EXPECT_THAT(json, HasSubstr(R"("lost":"658","incomplete_traces":")"));
   const std::string losses = "no acknowledged span lost, 658 unacknowledged; " +
                              std::to_string(Number("incomplete_traces", json)) + " traces incomplete";
-  const std::string text = Exits(0, "run --junit run.xml " + lossy);
+  const std::string text = Exits(0, "run --verbose --junit run.xml " + lossy);
   EXPECT_THAT(FirstLine(text), HasSubstr("holds; " + losses));
   EXPECT_THAT(text,
               AllOf(ContainsRegex("trace-completeness +holds[^\n]*" + losses), HasSubstr("expect.max_dropped=0%")));
-  EXPECT_THAT(Read("run.xml"), AllOf(HasSubstr("lost no acknowledged span; in all, 658 of 1 116 spans"),
+  EXPECT_THAT(Read("run.xml"), AllOf(HasSubstr("lost no acknowledged span; in all, 658 of 1,116 spans"),
                                      HasSubstr("expect.max_dropped=0%")));
   Exits(1, "run --set expect.max_dropped=0% " + lossy);
 
@@ -170,7 +170,7 @@ TEST_F(FirstScenario, CountsAndForbidsChildrenBeforeTheirParents) {
   EXPECT_EQ(Number("early_children", Json(0, "--set cluster.clock= --set faults=")), 0U);
 
   const std::uint64_t most = Number("most_early_ns", json);
-  EXPECT_THAT(Exits(0, "run first.txtpb --set expect.max_clock_skew=" + std::to_string(most) + "ns"),
+  EXPECT_THAT(Exits(0, "run first.txtpb --verbose --set expect.max_clock_skew=" + std::to_string(most) + "ns"),
               ContainsRegex("timestamp-causality +holds"));
   Exits(1, "run first.txtpb --set expect.max_clock_skew=" + std::to_string(most - 1) + "ns");
   EXPECT_THAT(

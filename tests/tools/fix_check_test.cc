@@ -54,7 +54,7 @@ TEST(Recurrence, RunsGiveAConfidenceOf99Percent) {
 
 TEST_F(CheckOfFix, TheRateDecidesTheNumberOfRuns) {
   EXPECT_THAT(Replay(0, WithRate(Synced(SmallCause()), 4, 1000)),
-              ContainsRegex("FIXED .* 2 301 runs .* rates of 0.20 % or more .* 4 in 1 000"));
+              ContainsRegex("FIXED .* 2,301 runs .* rates of 0.20 % or more .* 4 in 1,000"));
   EXPECT_THAT(Replay(0, Synced(SmallCause()), "--expect holds --format json"),
               AllOf(HasSubstr(R"("runs_needed":"90")"), HasSubstr("no measured rate, so 10 % is assumed")));
 }

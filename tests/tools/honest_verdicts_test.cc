@@ -48,7 +48,7 @@ TEST_F(HonestVerdicts, HastyClientsMakeARunInconclusive) {
   EXPECT_THAT(Exits(2, "run --set run.duration=3s" + hasty), HasSubstr("(workload.timeout)"));
   EXPECT_THAT(Exits(2, "fuzz --runs 2 --set run.duration=3s" + hasty), HasSubstr("(workload.timeout)"));
   EXPECT_THAT(Exits(2, "run --set run.serve_within=100ms" + hasty), HasSubstr("available   0.0 %"));
-  Exits(2, "run --set run.serve_within=100ms --set run.duration=60s --keep-going" + hasty);
+  Exits(2, "run --set run.serve_within=100ms --set run.duration=60s --keep-going --verbose" + hasty);
 }
 
 TEST_F(HonestVerdicts, SpansInFlightAreNotDelivered) {
@@ -92,15 +92,15 @@ TEST_F(HonestVerdicts, ChangedTracesStartANewCampaign) {
 }
 
 TEST_F(HonestVerdicts, ServiceWithoutABoundIsNotChecked) {
-  EXPECT_THAT(Exits(0, "run slow_heartbeat --set workload.sticky=true --set run.duration=60s --keep-going"),
+  EXPECT_THAT(Exits(0, "run slow_heartbeat --set workload.sticky=true --set run.duration=60s --keep-going --verbose"),
               ContainsRegex("majority-serves +not exercised[^\n]*workload.sticky"));
 }
 
 TEST_F(HonestVerdicts, StickyClientsAtARemovedMemberShowNoLivelock) {
-  EXPECT_THAT(
-      Exits(0, "run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/sticky_at_removed_member.txtpb --seed 283"),
-      AllOf(ContainsRegex("livelock-freedom +holds"),
-            ContainsRegex("sent, [0-9]{1,2} answered, [1-9] [0-9]{3} refused")));
+  EXPECT_THAT(Exits(0, "run " FAULTLINE_SOURCE_DIR
+                       "/tests/testdata/verdicts/sticky_at_removed_member.txtpb --seed 283 --verbose"),
+              AllOf(ContainsRegex("livelock-freedom +holds"),
+                    ContainsRegex("sent, [0-9]{1,2} answered, [1-9],[0-9]{3} refused")));
 }
 
 TEST_F(HonestVerdicts, TimeBoundsAllowForRetryAfter) {

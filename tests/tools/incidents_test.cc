@@ -109,7 +109,9 @@ TEST_F(Incidents, AChosenTimerIsKeptAndItsAdviceWorks) {
 
 TEST_F(Incidents, ALimitBlamesOnlyChosenTimers) {
   const std::string compare =
-      "compare " + Field("continents.txtpb") + " --seed 1 --set expect.availability=100% --protocols ";
+      "compare " + Field("continents.txtpb") +
+      " --seed 1 --set expect.availability=100% --set 'faults[0].kind=crash' --set 'faults[0].at=20s' --set "
+      "'faults[0].lasts=2s' --set 'faults[0].targets=leader' --protocols ";
   Exits(2, compare + "zab");
   Exits(1, compare + "zab:tick=800ms");
   Exits(1, compare + "multi_paxos");

@@ -21,7 +21,7 @@ long ChildMilliseconds() {
 long MillisecondsOf(const std::string& more) {
   const long before = ChildMilliseconds();
   EXPECT_THAT(harness::Faultline("run " FAULTLINE_SOURCE_DIR "/tests/testdata/field/thousand.txtpb " + more).out,
-              HasSubstr("2 000 000 events"));
+              HasSubstr("2,000,000 events"));
   return ChildMilliseconds() - before;
 }
 

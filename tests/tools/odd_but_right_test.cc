@@ -16,7 +16,8 @@ using testing::HasSubstr;
 using testing::Not;
 
 harness::Result Play(const std::string& scenario, const std::string& more = "") {
-  return harness::Faultline("run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/" + scenario + ".txtpb " + more);
+  return harness::Faultline("run " FAULTLINE_SOURCE_DIR "/tests/testdata/verdicts/" + scenario + ".txtpb --verbose " +
+                            more);
 }
 
 // SWIM, §4.2: the suspected member learns of the suspicion and refutes it.

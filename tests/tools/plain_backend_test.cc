@@ -31,7 +31,7 @@ class PlainBackend : public testing::Test, public harness::Workspace {
 
 TEST_F(PlainBackend, KeepsAcknowledgedSpansThroughAnOutage) {
   for (const std::string more : {"", " --set cluster.nodes=3", " --set traces.tiers=", " --protocol raft"})
-    EXPECT_THAT(Exits(0, "run outage.txtpb" + more), HasSubstr("trace-completeness"));
+    EXPECT_THAT(Exits(0, "run outage.txtpb --verbose" + more), HasSubstr("trace-completeness"));
 }
 
 TEST_F(PlainBackend, HasOneNodeAndNoParameters) {

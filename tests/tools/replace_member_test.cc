@@ -16,7 +16,7 @@ class ReplaceMember : public testing::TestWithParam<std::string> {
   static harness::Result Play(const std::string& more) {
     return harness::Faultline(
         "run " FAULTLINE_SOURCE_DIR "/tests/testdata/field/replace-member.txtpb --set cluster.protocol=" + GetParam() +
-        " " + more);
+        " --verbose " + more);
   }
   static void ExpectHolds(const std::string& more, const std::string& halted) {
     const harness::Result result = Play(more);

@@ -159,7 +159,7 @@ TEST_F(Runs, AMonitorWithZeroChecksExitsWithTwo) {
   };
   const Result result = Run(idle, {2, 2});
   EXPECT_EQ(result.code, kInconclusive);
-  EXPECT_THAT(result.out, HasSubstr("never checked"));
+  EXPECT_THAT(result.out, HasSubstr("inconclusive  0 checks"));
   EXPECT_EQ(Run(idle, {2, 2}, "expect { holds: \"log-matching\" }").code, kAsExpected);
   EXPECT_EQ(Run(idle, {2, 2}, "expect { holds: \"vote-once\" }").code, kInconclusive);
 }
@@ -173,6 +173,7 @@ TEST_F(Runs, AMonitorWithNothingToCheckPassesUnlessRequiredOrNoFaultHadAnEffect)
     report.monitors.push_back({"leader-completeness", sim::Outcome::kInconclusive, 0, "nobody was elected", true});
     return report;
   };
+  options_.output.verbose = true;
   const Result result = Run(quiet, {2, 2});
   EXPECT_EQ(result.code, kAsExpected);
   EXPECT_THAT(result.out, HasSubstr("  leader-completeness          not exercised  nobody was elected\n"));
@@ -321,6 +322,7 @@ TEST_F(Runs, OutputDoesNotDependOnTheNumberOfThreads) {
 }
 
 TEST_F(Runs, SummaryMarksFaultsWithoutEffects) {
+  options_.output.verbose = true;
   const Result result = Run(
       [](const Job& job) {
         sim::Report report = Holds(job);
@@ -331,10 +333,11 @@ TEST_F(Runs, SummaryMarksFaultsWithoutEffects) {
   EXPECT_THAT(
       result.out,
       HasSubstr(
-          "crash                 12 windows    0 effects             least in a run 0  did nothing in any run\n"));
-  EXPECT_THAT(result.out, HasSubstr("pause                 4 windows     28 effects            least in a run 7\n"));
+          "crash                 12 windows    0 effects             none in some run  did nothing in any run\n"));
   EXPECT_THAT(result.out,
-              HasSubstr("log-matching                 judged 49 380        least in a run 12 345        4 hold\n"));
+              HasSubstr("pause                 4 windows     28 effects            at least 7 in each run\n"));
+  EXPECT_THAT(result.out,
+              HasSubstr("log-matching                 49,380 checks        at least 12,345 in each run  4 hold\n"));
 }
 
 TEST_F(Runs, CoverageSummarisesARoleThatNoFaultHitInOneLine) {
@@ -343,6 +346,7 @@ TEST_F(Runs, CoverageSummarisesARoleThatNoFaultHitInOneLine) {
     report.coverage = {{"crash", "follower", "writing", 3}, {"pause", "follower", "steady", 1}};
     return report;
   };
+  options_.output.verbose = true;
   const std::string out = Run(of_followers, {1, 4}, "expect { pooled: true }").out;
   EXPECT_THAT(out, HasSubstr("never a leader: by any fault\n"));
   EXPECT_THAT(out, HasSubstr("never a follower writing: pause\n"));
@@ -380,6 +384,7 @@ TEST_F(Runs, JsonHasStableNamesAndWideNumbersAsStrings) {
 TEST_F(Runs, QuietSaysNothingWhenAllIsAsExpected) {
   options_.output.quiet = true;
   EXPECT_EQ(Run(Holds, {1, 5}).out, "");
+  options_.output.verbose = true;
   EXPECT_THAT(Run(Sometimes, {1, 5}).out,
               HasSubstr("  seed 3       violated      log-matching at event 100 (n2, 4.120 s)"));
 }

@@ -43,7 +43,7 @@ TEST(Screen, ListsOnlyTheInvariantsThatDidNotHold) {
 TEST(Screen, ShowsProgressWithinItsWidth) {
   const std::string run = "timeout --foreground 3 " FAULTLINE_PROGRAM " run minority_partition ";
   EXPECT_THAT(OnTerminal(80, run + "--set run.duration=24h --set workload.think=1ms"),
-              ContainsRegex("of 86 4[0-9]+ s simulated"));
+              ContainsRegex("of 86,4[0-9]+ s simulated"));
   const std::string narrow = OnTerminal(21, run + "--seeds 1..100000000");
   EXPECT_THAT(narrow, HasSubstr("\r  minority_partition\x1b[K\r  minority_partition\x1b[K"));
 }
@@ -51,7 +51,7 @@ TEST(Screen, ShowsProgressWithinItsWidth) {
 TEST(CommandLine, AcceptsHelpAndAProtocolForRun) {
   EXPECT_EQ(harness::Faultline("help").out, harness::Faultline("--help").out);
   EXPECT_EQ(harness::Faultline("help run").out, harness::Faultline("run --help").out);
-  EXPECT_THAT(harness::Faultline("run --protocol zab").out, HasSubstr("zxid-unique"));
+  EXPECT_THAT(harness::Faultline("run --protocol zab --verbose").out, HasSubstr("zxid-unique"));
   EXPECT_THAT(harness::Faultline("run leader_crash --protocol zab").out,
               HasSubstr("leader_crash --protocol zab --seeds"));
 }

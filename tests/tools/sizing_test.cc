@@ -87,7 +87,7 @@ TEST_F(Sizing, AKillNeedsStorageAndAPowerFailureAlsoNeedsFsync) {
 
 TEST_F(Sizing, ALossWithoutAFaultMissesEveryRequirement) {
   Configure("", Sampler("5"));
-  EXPECT_THAT(Ask(1, "--ask peak --peak 20"), AllOf(HasSubstr("evicted at c"), HasSubstr("presume this cure")));
+  EXPECT_THAT(Ask(1, "--ask peak --peak 20"), AllOf(HasSubstr("evicted at c"), HasSubstr("presume this fix")));
 }
 
 TEST_F(Sizing, SaysWhatNoSettingCuresAndSuggestsOnlyRealKeys) {

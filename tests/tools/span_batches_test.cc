@@ -37,7 +37,7 @@ TEST(SpanBatches, EveryCollectorStoresEverySpanOnce) {
 }
 
 TEST(SpanBatches, PowerFailuresBlockCollectorsButLoseNoSpan) {
-  const std::string text = Passes("run finalize_spans");
+  const std::string text = Passes("run finalize_spans --verbose");
   EXPECT_THAT(text, ContainsRegex("trace-completeness +holds +[1-9]"));
   EXPECT_THAT(text, ContainsRegex("crash +2 windows +2 effects"));
   EXPECT_THAT(text, ContainsRegex("blocked +[1-9]"));
@@ -64,8 +64,9 @@ TEST(SpanBatches, CommittingOnSilenceBreaksAtomicity) {
 }
 
 TEST(SpanBatches, ASwarmDrawsSpansOnlyIfItHasTraces) {
-  EXPECT_THAT(Passes("run " FAULTLINE_SOURCE_DIR "/tests/mutants/batch_collectors/span_swarm.txtpb --seeds 1..20"),
-              HasSubstr("trace-completeness"));
+  EXPECT_THAT(
+      Passes("run " FAULTLINE_SOURCE_DIR "/tests/mutants/batch_collectors/span_swarm.txtpb --seeds 1..20 --verbose"),
+      HasSubstr("trace-completeness"));
   EXPECT_THAT(Passes("run swarm --set cluster.protocol=batch_collectors --seeds 1..10"),
               testing::Not(HasSubstr("trace-completeness")));
 }

@@ -40,7 +40,7 @@ void PrintTo(const Case& told, std::ostream* out) { *out << told.name; }
 Case LostOn(const std::string& protocol) {
   return {"lost_span_" + protocol,
           {"service-0 emits the span", "n0 receives the span from service-0", "n0 acknowledges the span", "n0 crashes",
-           "not synced: cluster.disk.no_sync turns fsync off", "n0 restarts"}};
+           "not synced: with cluster.disk.no_sync, nothing waits for the disk", "n0 restarts"}};
 }
 
 class Story : public testing::TestWithParam<Case> {};
@@ -149,11 +149,12 @@ TEST(Stories, MembersThatShareAQueuesFileAreNotRefused) {
 TEST(Stories, AStepHasItsMessageAndItsEffects) {
   const Workspace here;
   EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("raft_votes")),
-              ContainsRegex("n1 restarts  => [^\n]*voted_for: n1 -> -.*"
-                            "n1 hears from n0: RequestVote[^\n]*voted_for: - -> n0; sends Vote.t1 granted. to n0"));
+              AllOf(ContainsRegex("n1 restarts  => [^\n]*voted_for: n1 -> -"), Not(HasSubstr("sends Vote"))));
   EXPECT_THAT(
-      here.Exits(0, "explain --no-odds " + Cause("lease_lock_pause")),
-      ContainsRegex("n5 hears from n4: Access[^\n]*after a sync, sends AccessReply[^\n]*\n[^\n]*\\* n5 serves"));
+      here.Exits(0, "explain --no-odds --format json " + Cause("raft_votes")),
+      ContainsRegex("n1 hears from n0: RequestVote[^}]*}[^}]*voted_for: - -> n0; sends Vote.t1 granted. to n0"));
+  EXPECT_THAT(here.Exits(0, "explain --no-odds --format json " + Cause("lease_lock_pause")),
+              ContainsRegex("n5 hears from n4: Access[^\\[]*after a sync, sends AccessReply.*n5 serves"));
   EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("stuck_span")),
               ContainsRegex("n0 has been up since[^\n]*pending: .n1:1"));
 }
@@ -278,7 +279,7 @@ TEST(Names, ReplaceOnlyWholeWordsOfNamedNodes) {
 TEST(Numbers, AreRoundedForPeople) {
   EXPECT_EQ(scenarios::RoundedWindow(3'537'410'226ns, 3'635'410'226ns), "3.537s..3.635s");
   EXPECT_EQ(scenarios::RoundedWindow(1s, 1'000'250'001ns), "1s..1.00025s");
-  EXPECT_EQ(tools::RateText(1200, 1), "1 200/s");
+  EXPECT_EQ(tools::RateText(1200, 1), "1,200/s");
   EXPECT_EQ(tools::RateText(3, 10), "18/min");
   EXPECT_EQ(tools::RateText(1, 100'000), "1/h");
 }

@@ -245,7 +245,7 @@ TEST_F(Witness, TheStoryOfARefusalIsAboutNoAcceptedSpan) {
 }
 
 TEST_F(Witness, ARunThatEndsEarlyCountsItsStoredSpans) {
-  EXPECT_THAT(Exits(0, "run full_queues"), HasSubstr("4 430 of 11 056 stored, 4 430 acknowledged"));
+  EXPECT_THAT(Exits(0, "run full_queues"), HasSubstr("4,430 of 11,056 stored, 4,430 acknowledged"));
 }
 
 TEST_F(Witness, ANoteSaysThatTheDisksOverrideAQueuesFsync) {

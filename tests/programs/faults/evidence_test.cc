@@ -122,11 +122,11 @@ class EvidenceReports : public testing::Test, public harness::Workspace {
 
 TEST_F(EvidenceReports, ShowTheEvidenceAndTheIdleInvariants) {
   Describe("correct");
-  EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs"),
+  EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs --verbose"),
               AllOf(ContainsRegex("write after healing: [1-9]"), HasSubstr("served by 1 member"),
                     ContainsRegex("restart +not exercised")));
   Describe("refuses write 0");
-  EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --save a.seed"),
+  EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --save a.seed --verbose"),
               AllOf(ContainsRegex("write: 0 of [0-9]+ acknowledged; [0-9]+ got: read-only"), HasSubstr("durability")));
   EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --format json"),
               ContainsRegex(R"("subject":"write","tried":"[0-9]+","shown":"0","commonest_error":"read-only")"));

@@ -40,7 +40,7 @@ TEST_F(FlakyTests, TheExitStatusIsTheVerdict) {
   Script(0, "run", "sleep 9999 & sh -c 'kill -SEGV $$'; cat");
   EXPECT_THAT(Exits(3, "run -- ./absent"), HasSubstr("no such program"));
   EXPECT_THAT(Exits(3, "run quiet -- true"), HasSubstr("not both"));
-  EXPECT_THAT(Exits(0, "run -- quiet"), HasSubstr("election-safety"));
+  EXPECT_THAT(Exits(0, "run --verbose -- quiet"), HasSubstr("election-safety"));
 }
 
 TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {

@@ -191,8 +191,9 @@ TEST_F(PromiseCommands, UntestedRunsFailOnlyIfNoRunIsTested) {
 
 TEST_F(PromiseCommands, TheReportCountsThemAndASavedRunRepeats) {
   Write("a.txtpb", Case{}.Text());
-  EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs --save a.seed"),
-              testing::ContainsRegex("promises +[0-9]+ acknowledged before the power failure at 0.600 s, [1-9]"));
+  EXPECT_THAT(
+      Exits(0, "run a.txtpb --allow-programs --save a.seed"),
+      testing::ContainsRegex("durability +[0-9]+ writes acknowledged before the power failure at 0.600 s, [1-9]"));
   EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs --format json"), testing::ContainsRegex(R"("kept":"[1-9])"));
   EXPECT_THAT(Exits(0, "replay a.seed --allow-programs"), HasSubstr("digest equal"));
 }

@@ -96,7 +96,7 @@ TEST(Handovers, OfProgramsReplayFromTheirWindows) {
                "run { duration: '3s' } cluster { programs { nodes: 3 " + register_store::Command("server correct") +
                    " } }" +
                    register_store::Fault("handover", register_store::Param("pace", "100ms"), "at: '0s' lasts: '3s'"));
-  EXPECT_THAT(folder.Exits(0, "run s.txtpb --allow-programs --save s.seed"),
+  EXPECT_THAT(folder.Exits(0, "run s.txtpb --allow-programs --save s.seed --verbose"),
               testing::ContainsRegex("pause +[0-9]+ window"));
   EXPECT_THAT(folder.Exits(0, "replay s.seed --allow-programs"), testing::HasSubstr("digest equal"));
 }
@@ -178,7 +178,8 @@ TEST(SwarmOfPrograms, DrawsValidScenariosForStormsOfAnyLength) {
 TEST(SwarmOfPrograms, ARunWhoseDrawnFaultsNeverBeginReplaysAlike) {
   const harness::Workspace folder;
   folder.Write("s.txtpb", "swarm {} cluster { programs { nodes: 1 " + register_store::Scripted({";"}) + " } }");
-  EXPECT_THAT(folder.Exits(0, "run s.txtpb --allow-programs --save s.seed"), testing::HasSubstr("did nothing"));
+  EXPECT_THAT(folder.Exits(0, "run s.txtpb --allow-programs --save s.seed --verbose"),
+              testing::HasSubstr("did nothing"));
   folder.Exits(0, "replay s.seed --allow-programs");
 }
 

@@ -37,7 +37,8 @@ class Services : public testing::Test, public harness::Workspace {
 };
 
 TEST_F(Services, TheEvidenceIsATableOfJudgedCalls) {
-  EXPECT_THAT(Run(0, "", ""), AllOf(ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]"), HasSubstr("whole-traces")));
+  EXPECT_THAT(Run(0, "", ""), ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]"));
+  EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs --verbose"), ContainsRegex("whole-traces +holds"));
   EXPECT_THAT(Run(0, "", "", "", "--format json"), ContainsRegex(R"("from":"shop","to":"stock","calls":"[1-9])"));
 }
 

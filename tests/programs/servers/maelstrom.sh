@@ -31,7 +31,7 @@ run { duration: "3s" }
 ${4-}
 END
   shift $(($# < 4 ? 3 : 4))
-  "$program" run test.txtpb --allow-programs "$@"
+  "$program" run test.txtpb --allow-programs --verbose "$@"
 }
 
 restart='faults { kind: "crash" at: "300ms" lasts: "100ms" targets: "n0" }'
@@ -60,11 +60,11 @@ done
 expect 0 'isolation +holds' play txn-rw-register right 2 '' --set workload.consistency=read-committed
 last_crash='faults { kind: "crash" at: "2900ms" lasts: "100ms" targets: "all" }'
 expect 1 'change is lost' play txn-list-append right 1 "$last_crash" --set workload.consistency=serializable
-expect 2 'tested no promise' play txn-rw-register right 2 "$last_crash" --set workload.consistency=read-committed
+expect 2 'tested no acknowledged write' play txn-rw-register right 2 "$last_crash" --set workload.consistency=read-committed
 for workload in unique-ids g-set g-counter; do
-  expect 2 'tested no promise' play "$workload" right 1 'faults { kind: "crash" at: "1ms" lasts: "100ms" }'
+  expect 2 'tested no acknowledged write' play "$workload" right 1 'faults { kind: "crash" at: "1ms" lasts: "100ms" }'
 done
-expect 0 'promises .* [1-9][0-9]* of them' play lin-kv lin-kv 1 "$last_crash"
+expect 0 'durability .* [1-9][0-9]* of them' play lin-kv lin-kv 1 "$last_crash"
 expect 0 'isolation +holds' play txn-rw-register right 1 '' --set workload.consistency=serializable
 expect 1 'wrote key k[0-9]+ before' "$program" run stale_keys.txtpb --allow-programs --seeds 1..5
 expect 3 'want the steps' play txn-list-append short 1
@@ -110,8 +110,8 @@ expect 3 'does not answer "init"' play echo unflushed 1
 expect 3 'does not answer "init"' play echo unflushed 1 "$restart"
 expect 3 'answers "topology" with error 10 "not yet"' play broadcast refuses 1
 
-expect 0 'cas-linearizability +holds' "$program" run maelstrom
-expect 0 'cas-linearizability +holds' "$program" run maelstrom:random
+expect 0 'cas-linearizability +holds' "$program" run maelstrom --verbose
+expect 0 'cas-linearizability +holds' "$program" run maelstrom:random --verbose
 expect 0 'as seen by its clients' "$program" run maelstrom:no_sync
 expect 0 'c[0-9] gets [0-9]' "$program" run maelstrom:no_sync
 [ "$failures" = 0 ]

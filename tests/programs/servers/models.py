@@ -43,7 +43,7 @@ def play(statuses, command, model, behaviour, *options):
 def judge(model):
     """The printed command accepts the history of a correct server."""
     hints = play([0], "run", model, "correct", "--set", "swarm=", "--set", "run.duration=1s", "--history", "h.jsonl")
-    faultline([0], *re.search(r"^judge +\S+ (.*)", hints, re.MULTILINE)[1].split())
+    faultline([0], *re.search(r"^check +\S+ (.*)", hints, re.MULTILINE)[1].split())
 
 
 def check(model, invariant):

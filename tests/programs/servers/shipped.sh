@@ -16,7 +16,7 @@ fail() {
 }
 
 status=0
-"$program" run "$scenario" "$@" >out 2>&1 || status=$?
+"$program" run "$scenario" --verbose "$@" >out 2>&1 || status=$?
 cat out
 if [ "$status" = 3 ] && [ -z "${CI-}" ] && grep -q 'apt.* install' out; then exit 77; fi
 [ "$status" = 0 ] || fail "exit status $status"

@@ -9,7 +9,7 @@ program=$(realpath "$1")
 judges() {
   invariant=$1 verdict=$2 status=0
   shift 2
-  out=$("$program" run "$@" 2>&1) || status=$?
+  out=$("$program" run "$@" --verbose 2>&1) || status=$?
   if [ "$status" = 3 ] && [ -z "${CI-}" ] && echo "$out" | grep -q 'apt.* install'; then exit 77; fi
   if [ "$status" = 0 ] && echo "$out" | grep -Eq "$invariant +$verdict"; then return; fi
   printf 'FAILED: %s: exit status %s, want /%s %s/\n%s\n' "$*" "$status" "$invariant" "$verdict" "$out"
