@@ -161,7 +161,8 @@ TEST_F(Night, ARunThatUsesUpItsEventsIsNeverTolerated) {
 TEST_F(Night, ARunThatEndsEarlyBlamesNoSettingForTheMissingOccasion) {
   EXPECT_THAT(
       Exits(1, "run lossless.txtpb --verbose --set traces.exporter.max_queue=1 --set traces.exporter.max_batch=1"),
-      AllOf(ContainsRegex("the run ended at the violation: [^\n]*majority-serves"), Not(HasSubstr("workload.sticky"))));
+      AllOf(testing::ContainsRegex("the run ended at the violation: [^\n]*majority-serves"),
+            Not(HasSubstr("workload.sticky"))));
 }
 
 TEST_F(Night, AFinishedCampaignRunsAgain) {

@@ -97,7 +97,7 @@ expect 1 violated "$program" check seq.jsonl --model cas-register
 expect 1 'as seen by its clients' play lin-kv lww-kv 1
 for model in set counter; do
   play "$model" right 1 '' --history one.jsonl >hints
-  expect 1 0 grep -c '^judge ' hints
+  expect 1 0 grep -c '^check ' hints
   expect 0 holds "$program" check one.jsonl --model "$model"
 done
 expect 3 'no model for echo' play echo right 1 '' --history none.jsonl
