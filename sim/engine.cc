@@ -94,7 +94,9 @@ Engine::Passage Engine::CheckPassage(const Event& event, std::uint32_t from, std
   }
   if (!network.watches_arrivals() || serving_) return Passage::kArrives;
   const Network::Retransmission again = network.Retransmit(from, to, number, physics_.now, chooser_, physics_.effects);
-  if (again.is_unlucky) callers_.outages.LostPacket(from, to, physics_.now);
+  // An export that waits at a cut link says nothing of the other nodes. IsDisabled knows whether all are cut off.
+  const bool waits_at_cut = again.step != Step::kNone && network.IsCut(from, to);
+  if (again.is_unlucky || waits_at_cut) callers_.outages.LostPacket(from, to, physics_.now);
   if (again.step == Step::kGivenUp) return Passage::kKilled;
   core::TrueTime until = again.until;
   if (again.step == Step::kNone) {

@@ -136,6 +136,7 @@ struct ServiceReport {
   core::Duration threshold{};          // a period up to this long is no outage
   std::uint64_t excused_failures = 0;  // of clients: the cluster was starting, or a link lost a packet by chance
   core::Duration slow_start{};         // the time of the first answer, if callers had to wait for it before any fault
+  core::Duration unknown{};            // of the storm: callers were unserved for long, and too few attempts show why
 
   // The share of the storm without an outage, rounded down.
   [[nodiscard]] std::uint32_t available_per_billion() const {

@@ -21,6 +21,10 @@ struct Availability {
           core::Texts(f.ended - f.succeeded, " of ", f.ended,
                       " operations failed or timed out, which is more than expect.availability allows"));
     }
+    if (has_time && f.available_per_billion < f.required_per_billion + f.unknown_per_billion) {
+      return Ruling::Undecided(
+          "clients waited too long to show whether the cluster could serve; shorten workload.timeout");
+    }
     if (has_time) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
     constexpr std::uint32_t kPerMille = 1'000'000;
     return Ruling::Broken("the cluster was available for " +

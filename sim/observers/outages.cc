@@ -39,10 +39,12 @@ void Outages::Failed(std::uint32_t caller) {
   Caller& state = callers_[caller];
   if (!state.is_open) return;
   AddToSeries(caller);
+  has_failure_ |= IsProof(caller);
   state = {.pauses = state.pauses, .has_failed = IsProof(caller)};
 }
 
 void Outages::FaultBegan(core::TrueTime now) {
+  has_fault_ = true;
   if (started_at_) return;
   started_at_ = now;
   served_at_ = now;
@@ -87,7 +89,11 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   proven.push_back({asked_at, now});
   if (series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures))
     proven.push_back({series_.first, asked_at - series_.last <= rule_.threshold ? now : series_.last});
+  const core::Duration before = in_storm_;
   CountUnion(std::move(proven));
+  constexpr int kLongRest = 6;  // thresholds: more than three attempts with the default timeout take
+  const core::Duration rest = std::min(now, storm_ends_) - std::min(served_at_, storm_ends_) - (in_storm_ - before);
+  if (has_fault_ && (has_failure_ || series_.failures > 0) && rest > kLongRest * rule_.threshold) unknown_ += rest;
 }
 
 void Outages::CountUnion(std::vector<Period> periods) {
@@ -116,6 +122,7 @@ void Outages::Measure(core::TrueTime now, ServiceReport& report) const {
   ended.EndGap(static_cast<std::uint32_t>(callers_.size()), now);
   report.storm = std::min(now, storm_ends_).time_since_epoch();
   report.unserved = ended.in_storm_;
+  report.unknown = ended.unknown_;
   report.longest = ended.longest_;
   report.longest_from = ended.longest_from_;
   report.slow_start = slow_start_;

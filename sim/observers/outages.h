@@ -11,6 +11,9 @@
 // An attempt proves nothing if a link lost its request or its answer by chance. For example, a caller asks at 1 s, 3 s
 // and 5 s in vain, and is served at 30 s. That is an outage from 1 s to 5 s, since nobody asked afterwards.
 //
+// If a caller is still unserved then, nobody knows whether the cluster could serve from 5 s to 30 s. After a fault has
+// begun, such a long rest of a gap is counted as unknown.
+//
 // This class only observes: it affects neither the run's decisions nor the digest.
 #pragma once
 
@@ -67,6 +70,7 @@ class Outages {
     if (core::Rarely(now - served_at_ > rule_.threshold)) EndGap(caller, now);
     served_at_ = now;
     series_ = {};
+    has_failure_ = false;
     if (core::Rarely(!started_at_)) started_at_ = now;
     callers_[caller] = {};
   }
@@ -126,6 +130,8 @@ class Outages {
   std::vector<core::TrueTime> lost_at_;  // likewise
   core::TrueTime served_at_{};
   Series series_;
+  bool has_failure_ = false;  // since the last answer, of an attempt that chance does not explain
+  bool has_fault_ = false;
   std::optional<core::TrueTime> disabled_since_;
   core::TrueTime enabled_at_{};
   bool is_needed_ = false;        // a caller has waited since `disabled_since_`
@@ -133,7 +139,7 @@ class Outages {
   std::optional<core::TrueTime> started_at_;
   core::Duration slow_start_{};
   core::TrueTime storm_ends_ = core::TrueTime::max();
-  core::Duration in_storm_{}, longest_{}, longest_from_{};
+  core::Duration in_storm_{}, unknown_{}, longest_{}, longest_from_{};
   std::uint64_t excused_ = 0;
 };
 

@@ -79,6 +79,37 @@ TEST_F(BadNetwork, NoTimeoutOfClientsHidesThatAllNodesAreDown) {
   Exits(1, "run s.txtpb --set expect.availability=95% --set 'faults[0].lasts=8s' --set workload.timeout=10s");
 }
 
+TEST_F(BadNetwork, ClientsThatWaitThroughAFaultProveNoAvailability) {
+  Write("s.txtpb",
+        "cluster { protocol: 'raft' nodes: 3 } workload { clients: 3 timeout: '30s' } run { duration: '60s' } "
+        "expect { availability: '99%' } "
+        "faults { kind: 'packet_loss' at: '10s' lasts: '20s' targets: 'all' params { key: 'chance' value: '100%' } }");
+  EXPECT_THAT(Exits(2, "run s.txtpb"), AllOf(HasSubstr("at most 100.0 %"), HasSubstr("shorten workload.timeout")));
+  Exits(1, "run s.txtpb --set workload.timeout=1s");
+  Exits(0, "run s.txtpb --set expect.availability=40%");
+}
+
+TEST_F(BadNetwork, OneCollectorThatIsCutOffIsNoOutage) {
+  Write(
+      "s.txtpb",
+      "cluster { protocol: 'gossip' nodes: 3 } traces { generated { spans_per_second: 50 } exporter { like: 'sdk' } } "
+      "faults { kind: 'partition' at: '10s' lasts: '8s' targets: 'n0' params { key: 'outsiders' value: 'true' } }");
+  EXPECT_THAT(NumbersOf(Exits(0, "run s.txtpb --seeds 1..5 --format json"), "longest_outage_ns"),
+              AllOf(SizeIs(5), Each(0)));
+}
+
+TEST_F(BadNetwork, CompareCountsOnlySpansThatNeverArrive) {
+  const std::string compare = "compare " + Field("late-answers.txtpb") + " --protocols gossip --seed 1 --set expect=";
+  EXPECT_THAT(Exits(0, compare), Not(ContainsRegex("dropped|lost at")));
+  EXPECT_THAT(Exits(0, compare + " --set traces.exporter.max_queue=2 --set traces.exporter.max_batch=1"),
+              HasSubstr("lost at application: queue_full"));
+}
+
+TEST_F(BadNetwork, ANetworkThatCarriesNoPacketIsNoted) {
+  Write("s.txtpb", "cluster { exports { latency: '1ms' } } traces { generated { services: 2 } }");
+  EXPECT_THAT(Exits(0, "run s.txtpb --set cluster.network.loss=100%"), HasSubstr("cluster.network: has no effect"));
+}
+
 TEST_F(BadNetwork, TcpCarriesNoExportThroughAPartitionThatOutlastsItsTimeout) {
   Write("s.txtpb",
         "traces { generated { services: 3 every: '100ms' } exporter { like: 'sdk' } } expect { max_dropped: '0%' } "

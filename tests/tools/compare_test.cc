@@ -172,7 +172,7 @@ TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   EXPECT_TRUE(Matches(result.out, "  of the fault phase", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9, ]+[.][0-9] +[0-9, ]+[.][0-9]")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  stored by all healed nodes", " +[0-9, ]+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  stored everywhere", " +[0-9, ]+")) << result.out;
   for (const std::string of_clients : {"linearizable", "network whole", "CAP trade-off", "partitions had", "writes"}) {
     EXPECT_THAT(result.out, Not(HasSubstr(of_clients)));
   }

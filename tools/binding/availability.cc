@@ -25,8 +25,12 @@ absl::Status AvailabilityJudge::Finish(const sim::Plan& plan, sim::Report& repor
   CHECK(plan.availability.has_value());
   if (!TakesRequests(report))
     return absl::InvalidArgumentError("expect.availability: " + plan.protocol + " takes no requests from clients");
+  constexpr __int128_t kBillion = 1'000'000'000;
+  const auto unknown = static_cast<std::uint32_t>(kBillion * report.service->unknown.count() /
+                                                  std::max<std::int64_t>(report.service->storm.count(), 1));
   const facts::SuccessesCounted counted{report.requests->answered, EndedRequests(report),
-                                        plan.availability->parts_per_billion, report.service->available_per_billion()};
+                                        plan.availability->parts_per_billion, report.service->available_per_billion(),
+                                        unknown};
   const auto tell = [&](invariants::Story& story) {
     if (is_closing_ && report.cut_short.empty()) story(core::Number(facts::kNobody), counted);
   };

@@ -80,6 +80,9 @@ void Add(const sim::SpanCounts& from, sim::SpanCounts& to) {
   to.acknowledged += from.acknowledged;
   to.in_flight += from.in_flight;
   for (const auto& [reason, spans] : from.dropped) to.dropped[reason] += spans;
+  if (!from.account) return;
+  if (!to.account) to.account.emplace();
+  for (const auto& [cause, spans] : from.account->lost) to.account->lost[cause] += spans;
 }
 
 void Add(const Lapses& from, Lapses& to) {

@@ -72,6 +72,8 @@ class NoteTaker {
     NoteLink("cluster.exports", plan_.exporter);
     if (cluster.has_clients() && experiment_.traffic)
       Add("cluster.clients", "has no effect: applications use cluster.exports");
+    if (cluster.has_network() && cluster.has_exports() && plan_.protocol == scenarios::kPlainBackend)
+      Add("cluster.network", "has no effect: all packets of this scenario use cluster.exports");
     if (cluster.has_exports() && !MayHaveTraces()) Add("cluster.exports", "has no effect without a `traces` block");
     if (plan_.disk.order == sim::DiskOrder::kPrefix && !scenario_.has_swarm())
       Unused("cluster.disk.persist", "while cluster.disk.order is prefix");

@@ -298,7 +298,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  too early   " + Count(results.decided_too_early, "trace") +
             " dropped before the span for which a policy wants them; `run --seeds` names some\n";
   }
-  text += "  repeated    " + Count(results.repeated, "run") + ", with the same digests\n";
+  if (results.repeated > 0) text += "  repeated    " + Count(results.repeated, "run") + ", with the same digests\n";
   if (results.skipped > 0)
     text += "  skipped     " + Count(results.skipped, "seed") + " with faults that keep showing a known symptom\n";
   text += CoverageText(results, style, verbose);

@@ -6,6 +6,7 @@
 #include "tools/views/incident_report.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
+#include "tools/views/span_report.h"
 #include "tools/views/transaction_report.h"
 
 namespace tools {
@@ -96,6 +97,7 @@ void WriteComparedSpans(const sim::SpanCounts& spans, Writer& out) {
   for (const auto& [reason, dropped] : spans.dropped) out.Whole(reason, dropped);
   out.EndObject();
   out.Whole("in_flight", spans.in_flight);
+  if (spans.account) WriteLosses("losses", spans.account->lost, out);
   out.EndObject();
 }
 

@@ -285,19 +285,18 @@ void AddSpans(const Comparison& comparison, Rows& rows) {
       return Field{"", Grouped(number_of(standing.measures.spans)), Tone::kPlain};
     });
   };
-  std::set<std::string> reasons;
+  const auto losses_of = [](const sim::SpanCounts& spans) { return spans.account.value_or(sim::SpanAccount{}).lost; };
+  std::set<sim::SpanLosses::key_type> causes;
   for (const ProtocolResult& standing : comparison.standings) {
-    for (const auto& [reason, spans] : standing.measures.spans.dropped) reasons.insert(reason);
+    for (const auto& [cause, spans] : losses_of(standing.measures.spans)) causes.insert(cause);
   }
   rows.Heading("spans");
   add("  emitted", [](const sim::SpanCounts& spans) { return spans.emitted; });
   add("  acknowledged", [](const sim::SpanCounts& spans) { return spans.acknowledged; });
-  add("  stored by all healed nodes", [](const sim::SpanCounts& spans) { return spans.stored; });
-  for (const std::string& reason : reasons) {
-    add("  dropped, " + reason, [&](const sim::SpanCounts& spans) {
-      const auto found = spans.dropped.find(reason);
-      return found == spans.dropped.end() ? 0 : found->second;
-    });
+  add("  stored everywhere", [](const sim::SpanCounts& spans) { return spans.stored; });
+  for (const auto& cause : causes) {
+    add("  lost at " + scenarios::Printable(cause.first) + ": " + cause.second,
+        [&](const sim::SpanCounts& spans) { return losses_of(spans)[cause]; });
   }
   add("  in flight at the end", [](const sim::SpanCounts& spans) { return spans.in_flight; });
 }

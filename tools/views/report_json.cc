@@ -68,6 +68,7 @@ void Write(const sim::ServiceReport& service, Writer& out) {
   out.Time("threshold_ns", service.threshold);
   out.Time("slow_start_ns", service.slow_start);
   out.Whole("available_ppm", service.available_per_billion() / 1000);
+  out.Time("unknown_ns", service.unknown);
   out.EndObject();
 }
 

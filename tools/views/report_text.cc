@@ -74,8 +74,8 @@ std::string VerdictWords(const sim::Plan& plan, const sim::Report& report) {
 
 std::string MonitorLine(const sim::Report& report, const sim::MonitorReport& monitor, const Style& style) {
   if (IsWaived(report, monitor)) {
-    return "  " + Padded(monitor.name, kNameWidth - 2) + Padded("not exercised", kVerdictWidth) +
-           scenarios::Printable(monitor.explanation) + "\n";
+    return "  " + Padded(monitor.name, kNameWidth - 2) + "not exercised  " + scenarios::Printable(monitor.explanation) +
+           "\n";
   }
   const std::string verdict = Padded(std::string(scenarios::OutcomeName(monitor.outcome)), kVerdictWidth);
   std::string line = "  " + Padded(monitor.name, kNameWidth - 2) + Painted(monitor.outcome, verdict, style) +
@@ -138,6 +138,12 @@ std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
   const std::uint32_t per_mille = s.available_per_billion() / 1'000'000;
   const std::string share = absl::StrCat(per_mille / 10, ".", per_mille % 10, " %");
   const std::string start = s.slow_start > core::Duration{} ? "; the first answer took " + Seconds(s.slow_start) : "";
+  if (!exporters && s.unknown > core::Duration{}) {
+    return Label("available") + "at most " + share +
+           (has_outage ? ", longest outage " + Seconds(s.longest) + " from " + Seconds(s.longest_from) : "") +
+           "; for " + (has_outage ? "another " : "") + Rounded(s.unknown) +
+           " all clients waited, which may hide an outage\n";
+  }
   if (!has_outage) return Label("available") + share + ", no outage" + start + "\n";
   const std::string outage = Seconds(s.longest) + " from " + Seconds(s.longest_from);
   if (exporters) return Label("outage") + "no export was answered for " + outage + "; available " + share + "\n";
