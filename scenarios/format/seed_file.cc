@@ -528,7 +528,7 @@ absl::StatusOr<LoadedSeed> LoadChangedSeedFile(const std::string& path, const st
           "--set " + Printable(set) +
           ": a seed file has its own seed, and its faults as they happened; run the scenario instead");
     }
-    if (const absl::Status done = Set(set, *file->mutable_scenario(), changed); !done.ok()) return done;
+    if (absl::Status done = Set(set, *file->mutable_scenario(), changed); !done.ok()) return done;
   }
   for (const auto& [field, option] : changed.where) where.where["scenario." + field] = option;
   return ResolveWithResult(*std::move(file), std::move(where), Printable(path), nullptr);

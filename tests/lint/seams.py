@@ -46,6 +46,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "scenarios/format/seed_file.cc": "seed files of programs also have a platform, operations and client machines",
     "scenarios/swarm/swarm.cc": "programs have their own swarm, and this layer is below the catalog",
     "sim/engine.cc": "the storm waits until programs are ready, and their actions trigger faults",
+    "sim/engine_health.cc": "the engine does not know how many nodes of a program must run",
     "sim/engine_nodes.cc": "a program has no journal, and its machine's clock survives a restart",
     "sim/model/network.cc": "only programs have TCP connections to reset, and machines for their clients",
     "sim/model/physics.cc": "only programs need the state of a machine",

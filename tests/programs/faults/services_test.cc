@@ -12,7 +12,6 @@
 namespace services_test {
 namespace {
 
-using testing::AllOf;
 using testing::ContainsRegex;
 using testing::HasSubstr;
 
