@@ -2,7 +2,7 @@
 //
 //   RC_GTEST_PROP(Ledger, KeepsItsPromises, ()) {
 //     const scenarios::SeedFile run = *tools::AnyRunOf("ledger");
-// @@     RC_ASSERT(tools::ViolatedBy(run) == "");
+//     RC_ASSERT(tools::ViolatedBy(run) == "");
 //   }
 //
 // Each run is drawn like a swarm's: cluster, network, disks, clocks, configuration, load, faults and their sizes.
