@@ -73,7 +73,8 @@ struct Linearizability {
     const std::string where = "on key " + core::Text(key) + ", ";
     const std::string value = clash.value ? "the value " + core::Text(*clash.value) : "nothing";
     if (!clash.other && !clash.value) return where + "a read returned no value, although a write had completed before";
-    if (!clash.other) return where + value + " was read, but it was never written or was overwritten long before";
+    if (!clash.other)
+      return where + value + " was read, although no client had written it or a later write had replaced it";
     const std::string other = *clash.other ? "the value " + core::Text(**clash.other) : "nothing";
     return where + other + " was there before " + value +
            " and after it: an operation on each value was called after one on the other had returned";

@@ -23,6 +23,7 @@
 #include "tools/experiments/hints.h"
 #include "tools/experiments/names.h"
 #include "tools/experiments/notes.h"
+#include "tools/experiments/overwrite.h"
 #include "tools/experiments/service_targets.h"
 #include "tools/experiments/validation.h"
 #include "tools/verdicts/verdict.h"
@@ -321,8 +322,9 @@ absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const RunReque
 }
 
 // Gives the report its verdict and its names. With `seeks_causes`, a failure costs further runs: control runs for its
-// hints, and one that finds the name of its span.
+// hints, and one that finds the name of its span or of a missed write.
 void Diagnose(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+  NameOverwrite(experiment, request, report);
   if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, report);
   Judge(experiment.scenario.plan, report);
   AddNames(experiment, request, report);
