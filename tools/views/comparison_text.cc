@@ -186,8 +186,7 @@ std::string Milliseconds(core::Duration duration) {
 Field FieldOf(core::Duration duration) { return {"", Milliseconds(duration), Tone::kPlain}; }
 
 void AddConsistencies(Rows& rows) {
-  rows.Heading(
-      "consistency of the client histories, in runs; the number of operations checked (convergence: of last values)");
+  rows.Heading("consistency models: the runs that violate each, and the number of operations checked");
   const auto& names = consistency::Consistencies();
   for (std::size_t i = 0; i < names.size(); ++i) {
     rows.Add("  " + std::string(names[i].name),
@@ -196,7 +195,7 @@ void AddConsistencies(Rows& rows) {
 }
 
 void AddGuarantees(const Comparison& comparison, Rows& rows) {
-  rows.Heading("guarantees of the client histories, in runs; the number of operations checked");
+  rows.Heading("guarantees to clients: the runs that violate each, and the number of operations checked");
   for (const consistency::Model& model : consistency::CoordinationModels()) {
     if (std::ranges::count(comparison.standings, &model, &ProtocolResult::workload) == 0) continue;
     rows.Add("  " + std::string(consistency::GuaranteeOf(model)->name), [&](const ProtocolResult& standing) {
@@ -229,15 +228,15 @@ void AddTransactions(Rows& rows) {
 }
 
 void AddInvariants(Rows& rows) {
-  rows.Heading("behaviour of the nodes, in runs");
+  rows.Heading("runs that violate an invariant of the protocol");
   rows.Add("  invariants", [](const ProtocolResult& standing) {
     return FailuresOf(standing.summary.violated, standing.summary.inconclusive, standing.summary.runs);
   });
 }
 
 void AddAvailability(Rows& rows) {
-  constexpr std::string_view kLabels[] = {"  network whole", "  majority's side", "  minority's side"};
-  rows.Heading("operations answered before the client timed out, by location of the node asked");
+  constexpr std::string_view kLabels[] = {"  no partition", "  majority's side", "  minority's side"};
+  rows.Heading("share of the requests that were answered in time, by where the asked node was");
   for (std::size_t place = 0; place < kPlaces; ++place) {
     rows.Add(std::string(kLabels[place]),
              [&](const ProtocolResult& standing) { return FieldOf(Together(standing.measures.availability, place)); });
@@ -267,16 +266,16 @@ void AddFates(Rows& rows) {
   };
   rows.Heading("acknowledged writes");
   add("  all", [](const Fates& fates) { return fates.acknowledged; });
-  rows.Add("  median until everywhere",
+  rows.Add("  median time to all nodes",
            [](const ProtocolResult& standing) { return FieldOf(standing.measures.fates.visible.Median()); });
-  rows.Add("  longest until everywhere",
+  rows.Add("  longest time to all nodes",
            [](const ProtocolResult& standing) { return FieldOf(standing.measures.fates.visible.Longest()); });
-  add_end("  never seen everywhere", [](const Fates& fates) { return fates.nowhere; });
+  add_end("  never reached all nodes", [](const Fates& fates) { return fates.nowhere; });
   add("  missed by a later read", [](const Fates& fates) { return fates.stale; });
-  rows.Add("  missed for at most",
+  rows.Add("  longest time missed",
            [](const ProtocolResult& standing) { return FieldOf(standing.measures.fates.stalest); });
   add_end("  lost", [](const Fates& fates) { return fates.lost; });
-  add("  resurrected", [](const Fates& fates) { return fates.resurrected; });
+  add("  seen, then missed again", [](const Fates& fates) { return fates.resurrected; });
 }
 
 void AddSpans(const Comparison& comparison, Rows& rows) {
@@ -308,10 +307,10 @@ Field RecoveryTimeout(const Lapses& lapses) {
 }
 
 void AddLapses(Rows& rows) {
-  rows.Heading("unavailable: outages, in which attempts keep failing and no caller is served");
-  rows.Add("  recovery timeout",
+  rows.Heading("outages: times in which no caller was served, although callers kept trying");
+  rows.Add("  protocol's own timeout",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
-  rows.Add("  of the fault phase", [](const ProtocolResult& standing) {
+  rows.Add("  share of the fault phase", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
     if (Microseconds(lapses.storm) == 0) return Field{"-", "", Tone::kPlain};
     return Field{"", Percent(Microseconds(lapses.unavailable), Microseconds(lapses.storm)), Tone::kPlain};
@@ -326,13 +325,13 @@ void AddCosts(Rows& rows) {
       return Field{"", costs.commits == 0 ? "-" : Tenths(costs.*cost * 10 / costs.commits), Tone::kPlain};
     });
   };
-  rows.Heading("cost of a commit to the cluster");
+  rows.Heading("commits, and what each one cost the cluster");
   rows.Add("  commits", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.costs.commits), Tone::kPlain};
   });
-  add("  messages, each", &Costs::messages);
-  add("  bytes", &Costs::bytes);
-  add("  syncs", &Costs::syncs);
+  add("  messages per commit", &Costs::messages);
+  add("  bytes per commit", &Costs::bytes);
+  add("  disk syncs per commit", &Costs::syncs);
 }
 
 void AddHealing(Rows& rows) {
@@ -345,16 +344,16 @@ void AddHealing(Rows& rows) {
     };
     time("  median", &Spread::Median);
     time("  longest", &Spread::Longest);
-    rows.Add("  runs that ended first", [=](const ProtocolResult& standing) {
+    rows.Add("  runs that ended sooner", [=](const ProtocolResult& standing) {
       return Field{"", Grouped(standing.measures.healing.*not_yet), Tone::kPlain};
     });
   };
-  rows.Heading("healed: from the end of the fault phase until a new request is committed");
+  rows.Heading("recovery: time from the end of the faults to the next commit");
   add(&Healing::committed, &Healing::not_yet);
-  rows.Add("  runs without a commit", [](const ProtocolResult& standing) {
+  rows.Add("  runs that needed none", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.healing.not_needed), Tone::kPlain};
   });
-  rows.Heading("and until every healed node has applied it");
+  rows.Heading("recovery: time from the end of the faults until all nodes have applied that commit");
   add(&Healing::everywhere, &Healing::not_everywhere);
 }
 
@@ -402,7 +401,7 @@ std::string DivergedRuns(const ProtocolResult& standing) {
 // A line for each protocol. If the lines are too long for a terminal, each name gets its own line.
 std::string TheoremText(const Comparison& comparison) {
   std::vector<std::vector<std::string>> lines{
-      {"CAP trade-off", "majority's side", "minority's side", "not refuted", "violations", "diverged"}};
+      {"CAP trade-off", "majority's side", "minority's side", "strongest model kept", "violations", "diverged"}};
   for (const ProtocolResult& standing : comparison.standings) {
     const Summary& summary = standing.summary;
     lines.push_back({"  " + scenarios::Printable(standing.protocol), Available(standing, Place::kMajority),
@@ -445,9 +444,9 @@ std::string LabelledNote(const std::string& word, const std::string& painted, co
 }
 
 std::string PartitionsText(const Availability& first) {
-  std::string text = Count(first.windows, "partition") + " had two sides";
-  if (first.left_out != 0)
-    text += "; " + Grouped(first.left_out) + " did not, and requests made during those are not counted";
+  std::string text =
+      "The figures by side rest on " + Count(first.windows, "partition") + " with a majority and a minority";
+  if (first.left_out != 0) text += "; the requests during " + Count(first.left_out, "other") + " are not counted";
   return text + "\n";
 }
 
