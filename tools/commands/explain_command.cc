@@ -33,20 +33,20 @@ constexpr std::uint64_t kOddsUpToEvents = 20'000;  // the odds take about 1,500 
 std::string Matters(const ExplainOptions& options, const Explanation& explanation) {
   const absl::StatusOr<scenarios::SeedFile> file = scenarios::ReadSeedFile(options.file);
   if (!file.ok()) return "";
-  if (file->has_stalls() && !options.odds_of_programs) return "matters\n" + CauseText(*file, {});
+  if (file->has_stalls() && !options.odds_of_programs) return kHeadingOfCause + CauseText(*file, {});
   if (options.odds == 0) return SettingsLine(*file);
   const scenarios::SeedFileSize size = scenarios::SizeOf(*file);
   constexpr std::size_t kMostParts = 12;
   const bool is_large = size.windows + size.requests > kMostParts, is_shrunk = !file->shrunk().empty();
   if (is_large && is_shrunk) return SettingsLine(*file);
   if (is_large || (!is_shrunk && !file->has_requests()))
-    return "matters       `" + Suggest("shrink") + " " + ShellQuoted(options.file) +
+    return "cause         `" + Suggest("shrink") + " " + ShellQuoted(options.file) +
            "` finds the faults and requests that matter\n";
   if (!EntryFor(*file).efforts.spare_runs && !options.odds_of_programs) return "";
   const Shrunk cause{*file, explanation.report.violation->event, explanation.report.violation->time};
   const ShrinkOptions how{options.jobs, UINT64_MAX, &StopRequested()};
   const std::string cause_text = CauseText(*file, Ablate(cause, explanation.report.violation->monitor, how));
-  return cause_text.empty() ? "" : "matters\n" + cause_text;
+  return cause_text.empty() ? "" : kHeadingOfCause + cause_text;
 }
 
 }  // namespace
@@ -100,8 +100,8 @@ int ExplainCommand(const ExplainOptions& options) {
   }
   Print(OddsText(*explanation));
   const std::optional<sim::Violation>& violation = explanation->report.violation;
-  if (how.runs > 0 && how.question.empty() && violation && violation->event > how.odds_up_to_events)
-    Print("odds          those of so long a run take time: --odds 100 counts them\n");
+  if (how.runs > 0 && how.question.empty() && violation && explanation->odds.empty() && !stopped)
+    Print("odds          left out, since this run is long; --odds 100 shows when the violation became likely\n");
   const bool is_as_saved = run->is_seed_file && options.run.sets.empty();
   if (!stopped && is_as_saved && violation && how.question.empty()) Print(Matters(options, *explanation));
   return code;

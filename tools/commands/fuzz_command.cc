@@ -353,7 +353,11 @@ void FuzzSession::Remark(const FuzzTarget& target, const sim::Report& report) {
     PrintNote(absl::StrCat(target.name(), ", seed ", report.seed, ": ", text));
   };
   if (options_.scenarios != std::vector<std::string>{"all"}) {
-    for (const sim::Note& note : report.notes) remark(target.scenario + " " + note.field, NoteText(note));
+    for (const sim::Note& note : report.notes) {
+      // A swarm often draws too short a fault phase for a typed fault. The campaign's verdict counts its effects.
+      if (note.is_on_fault && report.configuration && !options_.output.verbose) continue;
+      remark(target.scenario + " " + note.field, NoteText(note));
+    }
   }
   if (!report.as_expected && !report.shortfalls.empty())
     remark(target.name() + (IsUntested(report) ? " untested" : ""), "inconclusive: " + DoubtAbout(report));

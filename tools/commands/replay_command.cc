@@ -31,6 +31,7 @@
 #include "tools/experiments/difference.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/repeat.h"
+#include "tools/explaining/explanation.h"
 #include "tools/findings/fix_check.h"
 #include "tools/findings/input_changes.h"
 #include "tools/findings/nearby_seeds.h"
@@ -110,7 +111,7 @@ void FoundElsewhere(const FixCheck::Sighting& found, const std::string& where, R
   replayed.elsewhere = found.seed;
   replayed.outcome = Outcome::kDiverged;
   const std::string& recorded = replayed.expected.monitor;
-  replayed.explanation = "violated " + found.monitor +
+  replayed.explanation = "not fixed: violated " + found.monitor +
                          (found.monitor == recorded ? " as recorded" : ", a wrong read like the recorded " + recorded) +
                          ", by another path: " + where;
 }
@@ -267,11 +268,15 @@ std::string ProgramsLine(const Replayed& replayed) {
 }
 
 // The result, and then each clause of its evidence on a line of its own.
-std::string FixedText(const FixCheck& check, const std::string& explanation) {
-  std::string text = "this run and " + Grouped(check.held) + " others hold";
-  text += check.violated > 0 ? ", but another invariant is violated in " + Count(check.violated, "run") + "\n" : "\n";
-  for (const absl::string_view clause : absl::StrSplit(explanation, "; ")) absl::StrAppend(&text, "    ", clause, "\n");
-  return text;
+std::string OutcomeText(const Replayed& replayed) {
+  std::vector<std::string> clauses = absl::StrSplit(scenarios::Printable(replayed.explanation), "; ");
+  if (replayed.outcome == Outcome::kFixed) {
+    const FixCheck& check = *replayed.fix;
+    const std::string but =
+        check.violated > 0 ? ", but another invariant is violated in " + Count(check.violated, "run") : "";
+    clauses.insert(clauses.begin(), "this run and " + Grouped(check.held) + " others hold" + but);
+  }
+  return absl::StrJoin(clauses, "\n    ") + "\n";
 }
 
 bool IsSeedFileOrPack(const std::string& path) {
@@ -323,7 +328,7 @@ class ReplaySession {
   void WritePack(const scenarios::LoadedSeed& seed);
   bool Explain(const Experiment& experiment, const scenarios::LoadedSeed& seed, Replayed& replayed);
   void Refuse(const std::string& file, const absl::Status& why);
-  void Say(const sim::Plan& plan, const Replayed& replayed);
+  void Say(const Experiment& experiment, const Replayed& replayed);
   void WriteJUnit();
   void WriteRecording(const Experiment& experiment, std::uint64_t seed);
   void PrintTotals();
@@ -416,7 +421,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (const auto& spans = replayed.report.spans; spans && spans->lost > 0)
     replayed.explanation += "; " + BriefLossText(SpanTotals::Of(*spans));
   WriteRecording(*experiment, seed->seed);
-  Say(experiment->scenario.plan, replayed);
+  Say(*experiment, replayed);
   if (!options_.pack.empty()) WritePack(*seed);
 }
 
@@ -475,7 +480,8 @@ bool ReplaySession::Explain(const Experiment& experiment, const scenarios::Loade
   return false;
 }
 
-void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
+void ReplaySession::Say(const Experiment& experiment, const Replayed& replayed) {
+  const sim::Plan& plan = experiment.scenario.plan;
   ++totals_[replayed.outcome];
   if (replayed.outcome == Outcome::kFixed && since_when_.empty() && options_.sets.empty())
     since_when_ = SinceWhen(plan, replayed.file, options_.replacements);
@@ -495,15 +501,13 @@ void ReplaySession::Say(const sim::Plan& plan, const Replayed& replayed) {
   if (options_.output.quiet && code == kAsExpected) return;
   const std::string word(kWords[static_cast<std::size_t>(replayed.outcome)]);
   const std::string padded = word + std::string(12 - word.size(), ' ');
-  const std::string explanation = scenarios::Printable(replayed.explanation);
   Print("  " + (code == kAsExpected ? style_.Good(padded) : style_.Bad(padded)) + replayed.file + "  " +
-        (replayed.outcome == Outcome::kFixed ? FixedText(*replayed.fix, explanation) : explanation + "\n") +
-        ProgramsLine(replayed));
+        OutcomeText(replayed) + ProgramsLine(replayed));
   const std::optional<sim::Violation>& violation = replayed.report.violation;
   if (!violation || !FindProtocol(plan.protocol)->ways.has_handlers) return;
   if (!violation->details.signature.empty()) Print("    " + violation->explanation + "\n" + StackText(*violation));
   if (debug_.empty() && !options_.break_at)
-    debug_ = DebugLines(replayed.file, violation->event, SetWords(options_.sets));
+    debug_ = DebugLines(replayed.file, EventToDebug(experiment, replayed.report), SetWords(options_.sets));
 }
 
 void ReplaySession::WriteRecording(const Experiment& experiment, std::uint64_t seed) {
@@ -537,8 +541,8 @@ void ReplaySession::PrintTotals() {
   add(totals_[Outcome::kUndecided], "undecided");
   add(unreadable_, "unreadable");
   if (unexpected_ > 0)
-    line += "; " + Grouped(unexpected_) + " not as --expect " +
-            (options_.expect == ReplayExpect::kHolds ? "holds" : "violated") + " wants";
+    line += "; " + Grouped(unexpected_) + " of them failed the check --expect " +
+            (options_.expect == ReplayExpect::kHolds ? "holds" : "violated");
   if (files == 0) line += "nothing ran";
   Print(line + "\n" + (files == 1 ? debug_ : "") + (options_.bisect ? "" : since_when_));
 }

@@ -443,8 +443,10 @@ void RunSession::PrintNextStep() {
     const std::string again = options_.save.empty()
                                   ? CommandLine(options_, SeedWords(kept_->seed) + " --save " + ShellQuoted(file))
                                   : Suggest("replay") + " " + ShellQuoted(options_.save);
-    const std::string debug = DebugLines(options_.save.empty() ? file : options_.save, kept_->violation->event);
-    return Print("replay        " + again + "\n" + (ways().has_handlers ? debug : "") + Hint());
+    const std::string debug = ways().has_handlers ? DebugLines(options_.save.empty() ? file : options_.save,
+                                                               EventToDebug(experiment_, *kept_))
+                                                  : "";
+    return Print("replay        " + again + "\n" + debug + Hint());
   }
   if (settle_asked_for_ > core::Duration{} && settle_asked_for_ <= scenarios::FieldReader::kLongest) {
     return Print("try           " +

@@ -48,9 +48,9 @@ std::string Text(const ShrinkOutcome& outcome, const std::string& output, const 
                  const Style& style) {
   const auto& rate = outcome.last.file.rate();
   const std::string rate_line = rate.runs() == 0 ? "" : "rate          " + scenarios::RateText(rate) + "\n";
-  return "shrunk        " + style.Bad(outcome.monitor) + "  " + Steps(outcome) + "\n              " +
-         Grouped(outcome.runs) + " runs, " + Grouped(outcome.events) + " events" +
-         (outcome.finished ? "" : "; ended early: there may be a smaller one") + "\n" +
+  return "shrunk        " + style.Bad(outcome.monitor) + "  " + Steps(outcome) + "\n              " + "that took " +
+         Count(outcome.runs, "run") + " with " + Count(outcome.events, "event") +
+         (outcome.finished ? "" : "; the search ended early, so a smaller cause may exist") + "\n" +
          CauseText(outcome.last.file, ablation) + rate_line + "wrote         " + ShellQuoted(output) +
          "\nreplay        " + Suggest("replay") + " " + ShellQuoted(output) + "\n";
 }

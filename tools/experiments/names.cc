@@ -1,6 +1,7 @@
 #include "tools/experiments/names.h"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <charconv>
 #include <optional>
@@ -10,6 +11,7 @@
 #include "absl/functional/function_ref.h"
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "protocols/collector/tiers/topology.h"
@@ -165,6 +167,22 @@ std::vector<core::NodeId> NodesOf(const sim::Violation& violation) {
     if (const auto node = NumberInWord(word, 'n')) nodes.push_back(core::NodeId{static_cast<std::uint32_t>(*node)});
   }
   return nodes;
+}
+
+std::string SentenceOf(const sim::Violation& violation) {
+  const core::Details& details = violation.details;
+  // These quote the user's own words, or name the user's services.
+  if (!details.unquoted.empty() || !details.signature.empty() || details.span) return violation.explanation;
+  constexpr std::array<std::string_view, 7> kNouns{"entry", "index", "slot", "position", "term", "epoch", "ballot"};
+  std::vector<std::string> words = absl::StrSplit(violation.explanation, ' ');
+  for (std::size_t i = words.size(); i-- > 0;) {
+    const std::string_view word = std::string_view(words[i]).substr(0, words[i].find_last_not_of(",:;") + 1);
+    const bool is_entry = NumberInWord(word, 'i').has_value();
+    if (!is_entry && !NumberInWord(word, 't')) continue;
+    const bool has_noun = i > 0 && std::ranges::count(kNouns, words[i - 1]) > 0;
+    words[i].replace(0, 1, has_noun ? "" : is_entry ? "entry " : "term ");
+  }
+  return absl::StrJoin(words, " ");
 }
 
 BallotNames::BallotNames(const Experiment& experiment)

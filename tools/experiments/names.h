@@ -25,6 +25,9 @@ std::string WithNodeNames(std::string_view text, const std::vector<std::string>&
 // The violation's Details::nodes. If its invariant gave only a string, the nodes that are words of that string.
 std::vector<core::NodeId> NodesOf(const sim::Violation& violation);
 
+// The violation's sentence for people: "entry 176" for the word "i176", and "term 2" for "t2".
+std::string SentenceOf(const sim::Violation& violation);
+
 // The facts of Multi-Paxos give a ballot as one number, "t7". With three nodes, its messages and fields say "b2.n1".
 class BallotNames {
  public:

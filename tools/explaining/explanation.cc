@@ -47,6 +47,21 @@ constexpr std::size_t kFew = 30;  // events: a causal past this small is shown i
 // Following the nodes' fields is expensive, and only the last steps of a long run are shown.
 constexpr std::uint64_t kMostEventsWithChanges = story::kEventsWithSteps;
 
+// Some invariants report an early mistake only at the end of the run, and give its time and node. Empty for any other.
+std::vector<std::uint64_t> EventsOfMistake(const Experiment& experiment, std::uint64_t seed,
+                                           const core::Details& details) {
+  std::vector<std::uint64_t> events;
+  if (!details.cause_at || details.nodes.empty()) return events;
+  const absl::StatusOr<sim::Report> report =
+      Run(experiment, {.seed = seed, .causes = true, .extras = {.seeks_causes = false}});
+  for (std::size_t i = 0; report.ok() && i < report->causes.size(); ++i) {
+    const sim::Cause& cause = report->causes[i];
+    if (cause.time == details.cause_at && std::ranges::count(cause.places, core::Number(details.nodes.front())) > 0)
+      events.push_back(i + 1);
+  }
+  return events;
+}
+
 class Explainer {
  public:
   Explainer(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how)
@@ -100,17 +115,11 @@ class Explainer {
     return report.violation && question_.empty() ? cause_event_.value_or(report.violation->event) : report.events;
   }
 
-  // Some invariants report an early mistake only at the end of the run, and give its time and node. Its story ends
-  // there.
-  void FindCauseEvent(const core::Details& details) {
-    if (!details.cause_at || details.nodes.empty()) return;
-    const absl::StatusOr<sim::Report> report =
-        Run(Limited(how_.max_events), {.seed = seed_, .causes = true, .extras = {.seeks_causes = false}});
-    for (std::size_t i = 0; report.ok() && i < report->causes.size(); ++i) {
-      const sim::Cause& cause = report->causes[i];
-      if (cause.time == details.cause_at && std::ranges::count(cause.places, core::Number(details.nodes.front())) > 0)
-        cause_event_ = i + 1;
-    }
+  // The story of an early mistake ends there.
+  void FindCauseEvent(const sim::Violation& violation) {
+    const std::vector<std::uint64_t> events = EventsOfMistake(Limited(how_.max_events), seed_, violation.details);
+    told_.event_to_debug = events.empty() ? violation.event : events.front();
+    if (!events.empty()) cause_event_ = events.back();
   }
 
   // Visits the entries of the events in [first, end). As in a recording, event 1 has those of the start too.
@@ -138,7 +147,7 @@ class Explainer {
         drawn_.traffic ? story::FindSubject(rehearse, question_, subjects) : rehearse(nullptr);
     if (!first.ok() || !CheckViolated(*first).ok()) return first;
     told_.first_trace = subjects.example;
-    if (first->violation && question_.empty()) FindCauseEvent(first->violation->details);
+    if (first->violation && question_.empty()) FindCauseEvent(*first->violation);
     const std::uint64_t last = LastEventOf(*first);
     if (!question_.events.empty() && last > first->events)
       return absl::NotFoundError(
@@ -399,6 +408,11 @@ std::string Explanation::Last() const {
 
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how) {
   return Explainer(experiment, seed, how).Go();
+}
+
+std::uint64_t EventToDebug(const Experiment& experiment, const sim::Report& report) {
+  const std::vector<std::uint64_t> events = EventsOfMistake(experiment, report.seed, report.violation->details);
+  return events.empty() ? report.violation->event : events.front();
 }
 
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,

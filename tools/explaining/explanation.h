@@ -85,6 +85,7 @@ struct Explanation {
   std::vector<Step> asked{};          // its events
   std::optional<EventOrder> order{};  // of two of them; there is no story then
   std::optional<facts::TraceId> first_trace{};
+  std::uint64_t event_to_debug = 0;  // as EventToDebug gives it
 
   // The violating event without node names, such as "hears from RequestVote" (cause_words.h). Empty if the violation
   // was found by the final check, since the last event is then arbitrary.
@@ -117,6 +118,9 @@ std::string InWords(const std::string& text);
 
 // FailedPrecondition: the run violates nothing. NotFound: it lacks the span, trace or event of the question.
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how);
+
+// The event of the report's violation, or that of its cause if the invariant reports that only at the end of the run.
+std::uint64_t EventToDebug(const Experiment& experiment, const sim::Report& report);
 
 // The smallest counterexample in a run's history for a violation of `monitor`. Nothing if the monitor does not check
 // histories or the violation was invisible to clients.

@@ -13,6 +13,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "tools/binding/availability.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/brief_messages.h"
 #include "tools/explaining/delivery_marks.h"
 #include "tools/explaining/line_reader.h"
 #include "tools/explaining/step_lines.h"
@@ -164,6 +165,9 @@ class ProtocolReader : LineReader {
       own->text = note.text + " at " + story().NameOf(*own->peer);
       std::tie(own->detail, own->key, own->value) = std::tie(note.detail, note.key, note.value);
       reads_[client] = note.detail == Detail::kRead;
+      described_[{client, open_[client].second}] = reads_[client]
+                                                       ? absl::StrCat("read key ", note.key)
+                                                       : absl::StrCat("write key ", note.key, " = ", note.value);
     } else if (!own->failed) {
       own->text = note.failed ? "is refused" : reads_[client] ? "gets " + note.text : "gets ok";
       own->failed = note.failed;
@@ -237,6 +241,9 @@ class ProtocolReader : LineReader {
       const Lane sender =
           entry.kind == Of::kRequest ? story().nodes + core::Number(entry.request.client) : core::Number(entry.peer);
       line.text = "hears from " + story().NameOf(sender) + ": " + Named(entry.content);
+      const auto asked =
+          entry.kind == Of::kRequest ? described_.find({sender, entry.request.sequence}) : described_.end();
+      if (asked != described_.end()) line.brief = core::Texts("gets request ", entry.request, ": ", asked->second);
       line.remark = MarksOfEvent();
       if (sender != node) line.peer = sender;
     }
@@ -287,8 +294,9 @@ class ProtocolReader : LineReader {
   std::set<std::string_view> heard_;         // by the violated invariant
   std::multimap<std::uint64_t, Line> lost_;  // by event
   std::optional<std::map<std::uint64_t, DeliveryMarks>> marks_;
-  std::map<Lane, std::pair<std::size_t, std::uint64_t>> open_;  // each client's request: its line and its number
-  std::map<Lane, bool> reads_;                                  // whether it is a read
+  std::map<Lane, std::pair<std::size_t, std::uint64_t>> open_;       // each client's request: its line and its number
+  std::map<Lane, bool> reads_;                                       // whether it is a read
+  std::map<std::pair<Lane, std::uint64_t>, std::string> described_;  // by client and number: "read key 3"
   std::set<Lane> leaders_;
   std::map<Lane, std::string> states_;
   std::set<Lane> restarted_, losers_;  // in this event
@@ -304,6 +312,25 @@ void MarkFailedRequests(Story& story) {
   }
   for (std::size_t part = 0; part < kShown && !failed.empty(); ++part)
     failed[(2 * part + 1) * failed.size() / (2 * kShown)]->proves = true;
+}
+
+// The invariant has kept this mistake until the end of the run, so no breach has marked its fact.
+void MarkEarlyMistake(const core::Details& details, Story& story) {
+  const auto is_mistake = [&](const Line& line) {
+    return line.is_heard && line.time == details.cause_at &&
+           std::ranges::count(line.lanes, core::Number(details.nodes.front())) > 0;
+  };
+  const auto last = std::find_if(story.lines.rbegin(), story.lines.rend(), is_mistake);
+  if (last != story.lines.rend()) last->proves = true;
+}
+
+void ShortenMessages(Story& story) {
+  constexpr std::size_t kRoom = 76;  // with its event and time, such a sentence has 100 columns
+  for (Line& line : story.lines) {
+    if (!line.brief.empty() || line.kind == Kind::kFault || line.text.find('{') == std::string::npos) continue;
+    const std::size_t rest = story.Sentence(line).size() - line.text.size();
+    line.brief = WithFewerFields(line.text, story.decisive, kRoom - std::min(rest, kRoom));
+  }
 }
 
 }  // namespace
@@ -331,7 +358,13 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
     AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
   Conclude(story, ending.event, report, history, seen);
   if (ending.is_violation && report.violation->monitor == kAvailability) MarkFailedRequests(story);
+  if (ending.is_violation) {
+    const core::Details& details = report.violation->details;
+    if (details.cause_at && !details.nodes.empty()) MarkEarlyMistake(details, story);
+    story.decisive = DecisiveValuesOf(report.violation->explanation);
+  }
   RankFacts(story, blamed, ending);
+  ShortenMessages(story);
   return story;
 }
 

@@ -40,19 +40,35 @@ std::string NameOfField(const Timeline& timeline, std::uint32_t field) {
   return last == std::string::npos ? path : path.substr(path.rfind('.', last - 1) + 1);
 }
 
-std::string ChangesText(const Timeline& timeline, const StepIndex::Step& step, bool is_restart) {
+// "Leader{…}" for a long struct, and "[…]" for a long list.
+std::string Outline(const std::string& value) {
+  const std::size_t open = value.find_first_of("{[");
+  if (value.size() <= kShortValue || open == std::string::npos) return Cut(value, kLongValue);
+  return value.substr(0, open + 1) + (value[open] == '{' ? "…}" : "…]");
+}
+
+// A restart changes many fields. So long values are outlined, unless their outlines are equal.
+std::string RestartText(const Timeline& timeline, const StepIndex::Step& step) {
   std::vector<std::string> parts;
+  parts.reserve(step.changes.size());
   for (const auto& [before, after] : step.changes) {
-    const std::string old =
-        is_restart || before->value.size() <= kShortValue
-            ? (before->value.size() > after->value.size() + kShortValue ? Cut(before->value, 60) : before->value) +
-                  " -> "
-            : "";
-    parts.push_back(
-        absl::StrCat(NameOfField(timeline, after->field), ": ", old, old.empty() ? after->difference : after->value));
+    const std::string old = Outline(before->value), now = Outline(after->value);
+    parts.push_back(absl::StrCat(NameOfField(timeline, after->field), ": ", old == now ? before->value : old, " -> ",
+                                 old == now ? after->value : now));
   }
-  return (is_restart && !parts.empty() ? "compared with its last state, " : "") +
-         Listed(parts, is_restart ? 2 * kLongList : kLongList);
+  return parts.empty() ? "" : "the restart has changed " + Listed(parts, 2 * kLongList);
+}
+
+std::string ChangesText(const Timeline& timeline, const StepIndex::Step& step, bool is_restart) {
+  if (is_restart) return RestartText(timeline, step);
+  std::vector<std::string> parts;
+  parts.reserve(step.changes.size());
+  for (const auto& [before, after] : step.changes) {
+    parts.push_back(
+        absl::StrCat(NameOfField(timeline, after->field), ": ",
+                     before->value.size() <= kShortValue ? before->value + " -> " + after->value : after->difference));
+  }
+  return Listed(parts);
 }
 
 // "Vote{t2} to n0 and n1 (lost by the link)"

@@ -89,10 +89,12 @@ std::string Story::Sentence(const Line& line) const {
   return WithSubjects(*this, line, line.text) + (line.remark.empty() ? "" : " (" + line.remark + ")");
 }
 
-std::string Story::Brief(const Line& line) const { return line.kind == Kind::kLog ? Caption(line) : Sentence(line); }
+std::string Story::Brief(const Line& line) const {
+  return Caption(line) + (line.kind == Kind::kLog || line.remark.empty() ? "" : " (" + line.remark + ")");
+}
 
 std::string Story::Caption(const Line& line) const {
-  if (line.kind != Kind::kLog) return WithSubjects(*this, line, line.text);
+  if (line.kind != Kind::kLog) return WithSubjects(*this, line, line.brief.empty() ? line.text : line.brief);
   return WithSubjects(*this, line, WithoutItsTime(line.log));
 }
 
@@ -118,7 +120,7 @@ void Conclude(Story& story, std::uint64_t last_event, const sim::Report& report,
   story.told = std::ranges::upper_bound(story.lines, last_event, {}, &Line::event) - story.lines.begin();
   if (!report.violation || report.violation->event != last_event) return;
   story.details = report.violation->details;
-  story.violation = story.details.unquoted.empty() ? report.violation->explanation : story.details.unquoted;
+  story.violation = story.details.unquoted.empty() ? SentenceOf(*report.violation) : story.details.unquoted;
   if (seen) {
     for (const std::uint32_t operation : seen->operations) MarkProof(story, history.operations[operation]);
   }

@@ -112,6 +112,7 @@ struct Line {
   std::string effects{};                // of a step: "term: t1 -> t2; sends Vote{t2} to n0"
   std::vector<std::uint32_t> fields{};  // that it changes, as in the timeline
   std::vector<std::size_t> causes{};    // the steps that may have announced this fact or sent this message
+  std::string brief{};                  // takes the place of a `text` that prints a long message; empty: none
 };
 
 inline void AddRemark(Line& line, std::string_view remark) {
@@ -140,7 +141,8 @@ struct Story {
   std::vector<std::string> names{};  // as sim::Report::node_names
   bool is_whole = false;             // it has every line worth telling, and so takes the place of the causal past
   std::string subject{};  // "span 5f3c9a1e0b7d2c44 (checkout, POST /pay) of trace …"; empty: it needs no name
-  std::optional<Waterfall> trace{};  // of that subject
+  std::optional<Waterfall> trace{};     // of that subject
+  std::vector<std::string> decisive{};  // the values that the violation names (brief_messages.h)
 
   [[nodiscard]] Lane LaneOf(std::uint32_t endpoint) const;
   [[nodiscard]] std::string NameOf(Lane lane) const;
@@ -148,7 +150,7 @@ struct Story {
   [[nodiscard]] std::string GroupName(std::vector<Lane> lanes) const;
   // "n0 and n1 lose power", with its remark.
   [[nodiscard]] std::string Sentence(const Line& line) const;
-  // The same without a log line's own time.
+  // The same without a log line's own time, and with fewer fields of a long message.
   [[nodiscard]] std::string Brief(const Line& line) const;
   // Also without the remark.
   [[nodiscard]] std::string Caption(const Line& line) const;

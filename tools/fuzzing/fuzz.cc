@@ -227,8 +227,9 @@ class Piece {
         shrunk,
         CauseText(shrunk.last.file, ablation) + RateOfTest(*smallest),
         "",
-        IsNew(cause)};
-    const std::string text = ExplainedStory(*told, false, {}) + "matters\n" + discovery.explanation;
+        IsNew(cause),
+        told->event_to_debug};
+    const std::string text = ExplainedStory(*told, false, {}) + kHeadingOfCause + discovery.explanation;
     if (!discovery.is_written) return Record(discovery, corpus_.SeeAgain(discovery.finding));
     if (HasSpareRuns(target)) AddRate(*first, OptionsOfShrinking());
     const std::string page = callbacks_.draw ? callbacks_.draw(*smallest) : "";

@@ -57,8 +57,9 @@ struct Discovery {
   sim::Report report;  // of the run that found it
   ShrinkOutcome shrunk;
   std::string explanation;
-  std::string unshrunk{};  // the path of the seed file, if the plan shrinks nothing
-  bool is_written = true;  // false: the cause's folder keeps an earlier run of this campaign
+  std::string unshrunk{};            // the path of the seed file, if the plan shrinks nothing
+  bool is_written = true;            // false: the cause's folder keeps an earlier run of this campaign
+  std::uint64_t event_to_debug = 0;  // of the shrunk run
 };
 
 struct FuzzCallbacks {

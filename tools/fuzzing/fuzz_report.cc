@@ -11,6 +11,7 @@
 #include "sim/programs/plan.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/coverage_axes.h"
+#include "tools/experiments/names.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/assertion_report.h"
@@ -85,7 +86,7 @@ std::string Ratio(std::uint64_t part, std::uint64_t whole) {
 
 std::string Names(const std::set<std::string>& names) {
   std::string text;
-  for (const std::string& name : names) text += " " + name;
+  for (const std::string& name : names) text += (text.empty() ? " " : ", ") + name;
   return text;
 }
 
@@ -104,11 +105,9 @@ ParameterGaps AllGaps(const FuzzResults& results) {
   return all;
 }
 
-std::string ParametersText(const FuzzResults& results, bool verbose) {
+std::string ParametersText(const FuzzResults& results) {
   if (results.parameters.size() == results.parameters.count(std::string(sim::programs::kProtocol))) return "";
-  constexpr std::size_t kMostNames = 8;
-  return "  parameters  " +
-         ParameterText(AllGaps(results), verbose ? std::numeric_limits<std::size_t>::max() : kMostNames) + "\n";
+  return "  parameters  " + ParameterText(AllGaps(results), std::numeric_limits<std::size_t>::max()) + "\n";
 }
 
 std::string CoverageText(const FuzzResults& results, const Style& style, bool verbose) {
@@ -121,14 +120,14 @@ std::string CoverageText(const FuzzResults& results, const Style& style, bool ve
   }
   std::string text = "  checked     " + Grouped(results.judged.size() - unjudged.size()) + " of " +
                      Grouped(results.judged.size()) + " invariants" +
-                     (unjudged.empty() ? "" : style.Doubtful("  never:" + Names(unjudged))) + "\n";
+                     (unjudged.empty() ? "" : style.Doubtful("; no run reached" + Names(unjudged))) + "\n";
   text += "  faults      " + Grouped(results.struck.size() - harmless.size()) + " of " +
           Grouped(results.struck.size()) + " kinds had an effect" +
-          (harmless.empty() ? "" : style.Doubtful("  none:" + Names(harmless))) + "\n";
-  if (!verbose) return text + ParametersText(results, verbose);
+          (harmless.empty() ? "" : style.Doubtful("; without effect:" + Names(harmless))) + "\n";
+  if (!verbose) return text;
   text += "  coverage    " + Grouped(results.cells.size()) + " of " + Grouped(AllCells(results)) +
           " cells of protocol, fault, role and phase; some are unreachable\n";
-  text += ParametersText(results, verbose);
+  text += ParametersText(results);
   text += "  next run    reaches about " + Ratio(results.MetOnce(), results.runs) +
           " new cells, if it is drawn like these (" + Grouped(results.MetOnce()) + " were reached once: Good-Turing)\n";
   return text;
@@ -246,8 +245,8 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
   const std::string smallest = ShellQuoted(folder + "/smallest.seed");
   const std::string heading = style.Bad("VIOLATED") + "  " + finding.monitor + "  " + target.name() + ", seed " +
                               std::to_string(finding.seed) + ", event " + Grouped(violation.event) + ", " +
-                              Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n" +
-                              StackText(violation);
+                              Seconds(violation.time) + EarlierCauseText(violation) + "\n  " +
+                              scenarios::Printable(SentenceOf(violation)) + "\n" + StackText(violation);
   if (!discovery.unshrunk.empty()) {
     const std::string file = ShellQuoted(discovery.unshrunk) + "\n";
     return heading + "  wrote   " + file + "  shrink  " + Suggest("shrink") + " " + file + "  replay  " +
@@ -261,7 +260,7 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
          "\n  replay  " + Suggest("replay") + " " + smallest + "\n" +
          (!EntryFor(discovery.shrunk.last.file).ways.has_handlers
               ? ""
-              : "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.shrunk.last.events) + "\n");
+              : "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.event_to_debug) + "\n");
 }
 
 int CodeOf(const FuzzResults& results) { return JudgeCampaign(results.demands, results.max_undecided).exit_code; }
@@ -275,7 +274,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
 }
 
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose, const RepeatCommand& repeat) {
-  std::string text = "fuzz          " + Grouped(results.runs) + " runs  " + Grouped(results.as_expected) +
+  std::string text = "fuzz          " + Count(results.runs, "run") + "  " + Grouped(results.as_expected) +
                      " as expected  " + Grouped(results.violated) + " violated  " + Grouped(results.inconclusive) +
                      " inconclusive  " + (results.spans.lost > 0 ? BriefLossText(results.spans) + "  " : "") +
                      Grouped(results.events) + " events\n";
@@ -298,14 +297,16 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  too early   " + Count(results.decided_too_early, "trace") +
             " dropped before the span for which a policy wants them; `run --seeds` names some\n";
   }
-  if (results.repeated > 0) text += "  repeated    " + Count(results.repeated, "run") + ", with the same digests\n";
+  if (results.repeated > 0)
+    text +=
+        "  repeated    " + Count(results.repeated, "run") + " to check determinism: each gave the same digest again\n";
   if (results.skipped > 0)
     text += "  skipped     " + Count(results.skipped, "seed") + " with faults that keep showing a known symptom\n";
   text += CoverageText(results, style, verbose);
   if (verbose) text += UnmetText(results);
   for (const auto& [run, finding] : results.findings) {
     text += "  " + style.Bad("violated") + "    " + finding.monitor + "  " + finding.target + ", seed " +
-            std::to_string(finding.seed) + "  " + finding.cause + "\n";
+            std::to_string(finding.seed) + ", saved as " + finding.cause + "\n";
     if (!finding.symptom.empty()) text += "              " + scenarios::Printable(finding.symptom) + "\n";
   }
   for (const auto& [kind, runs] : results.further) {

@@ -213,7 +213,7 @@ absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const 
   for (const story::Line* line : run.story->Choose(run.story->most_explained)) run.steps.push_back(line->event);
   run.violation = told->report.violation;
   if (run.violation) {
-    run.violation->explanation = scenarios::Printable(run.violation->explanation);
+    run.violation->explanation = scenarios::Printable(SentenceOf(*run.violation));
     run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
     run.steps.insert(std::ranges::upper_bound(run.steps, run.violation->event), run.violation->event);
     if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);

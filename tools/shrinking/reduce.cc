@@ -17,6 +17,7 @@
 #include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/fault.h"
+#include "sim/trigger.h"
 
 namespace scenarios {
 namespace {
@@ -391,15 +392,25 @@ SeedFile WithNodes(SeedFile file, std::uint32_t nodes, bool others_take_part) {
 
 enum class Times : std::uint8_t { kExact, kRounded };
 
+// "47ms after EntryAppended #3", for the trigger "EntryAppended #3 +47ms".
+std::string TriggerInWords(const std::string& when) {
+  absl::StatusOr<sim::Trigger> trigger = sim::ParseTrigger(when);
+  if (!trigger.ok() || trigger->after == Duration{}) return "when " + when;
+  const Duration after = std::exchange(trigger->after, {});
+  return core::FormatDuration(after) + " after " + sim::FormatTrigger(*trigger);
+}
+
 std::string DescribeWindow(const Window& window, Times times) {
   std::string text = window.kind();
   for (const std::uint32_t node : window.nodes()) text += " n" + std::to_string(node);
-  if (!window.when().empty()) text += "  when " + window.when();
+  if (!window.when().empty())
+    text += "  " + (times == Times::kRounded ? TriggerInWords(window.when()) : "when " + window.when());
   const absl::StatusOr<core::Duration> begin = core::ParseDuration(window.begin()),
                                        end = core::ParseDuration(window.end());
   return text + "  " +
-         (times == Times::kRounded && begin.ok() && end.ok() ? RoundedWindow(*begin, *end)
-                                                             : window.begin() + ".." + window.end());
+         (times == Times::kRounded && begin.ok() && end.ok()
+              ? (window.when().empty() ? "" : "at ") + RoundedWindow(*begin, *end)
+              : window.begin() + ".." + window.end());
 }
 
 // For programs, a kill and a power failure are different faults.

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 
 #include "scenarios/format/text.h"
 #include "sim/report.h"
+#include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 
@@ -23,6 +25,13 @@ inline std::string DebugCommand(const std::string& file, std::uint64_t event, co
 inline std::string DebugLines(const std::string& file, std::uint64_t event, const std::string& options = "") {
   return "debug         " + DebugCommand(file, event) + options +
          "\n              for source lines, build the program with cmake -DCMAKE_BUILD_TYPE=Debug\n";
+}
+
+// Follows the moment of a violation that its invariant has reported later than it happened.
+inline std::string EarlierCauseText(const sim::Violation& violation) {
+  const std::optional<core::Duration>& cause = violation.details.cause_at;
+  return cause && !violation.details.nodes.empty() && *cause < violation.time ? ", for a step at " + Seconds(*cause)
+                                                                              : "";
 }
 
 // A line for each function of a crash.

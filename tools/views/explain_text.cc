@@ -14,6 +14,7 @@
 #include "scenarios/format/stall_list.h"
 #include "scenarios/format/text.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/brief_messages.h"
 #include "tools/explaining/folding.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
@@ -152,10 +153,10 @@ std::string WholePercent(std::uint64_t part, std::uint64_t whole) {
 }
 
 std::string After(const Explanation& explanation, const Odds& odds) {
-  if (odds.after_event == 0) return "from the beginning";
-  return "after event " + Grouped(odds.after_event) + ", " +
-         Seconds(explanation.report.causes[odds.after_event - 1].time) + "  " +
-         Readable(WithNodeNames(odds.what, explanation.report.node_names));
+  constexpr std::size_t kRoom = 50;
+  if (odds.after_event == 0) return "fail with another seed";
+  return "fail if they equal this run up to event " + Grouped(odds.after_event) + " (" +
+         Readable(story::WithFewerFields(WithNodeNames(odds.what, explanation.report.node_names), {}, kRoom)) + ")";
 }
 
 std::string BeliefsText(const Explanation& explanation, bool whole) {
@@ -182,7 +183,8 @@ std::string ExplanationHeading(const Explanation& explanation) {
 
 std::string ExplainedViolation(const sim::Violation& violation, const Style& style) {
   return style.Bad("VIOLATED") + "      " + violation.monitor + ", event " + Grouped(violation.event) + ", " +
-         Seconds(violation.time) + "\n  " + scenarios::Printable(violation.explanation) + "\n" + StackText(violation);
+         Seconds(violation.time) + EarlierCauseText(violation) + "\n  " + scenarios::Printable(SentenceOf(violation)) +
+         "\n" + StackText(violation);
 }
 
 std::string ViolationIfAny(const Explanation& explanation, const Style& style) {
@@ -201,7 +203,7 @@ std::string BeyondTheStory(const Explanation& explanation) {
   }
   if (explanation.question.is_about_spans()) return "";
   if (explanation.report.violation || !explanation.question.empty())
-    return "more          --steps shows the last events with the nodes' fields, and --verbose the whole causal past\n";
+    return "more          --steps shows the last events in full, and --verbose every event that led to them\n";
   if (!explanation.first_trace) return "more          --event N tells how an event came about\n";
   return "more          --trace " + core::Text(*explanation.first_trace) + " follows the run's first trace\n";
 }
@@ -318,7 +320,7 @@ std::string Steps(const ShrinkOutcome& outcome) {
   if (scenarios::IsLoneTest(outcome.last.file.scenario())) return stalls + events;
   const bool is_generated = from.requests > 0 && to.clients > 0 && !outcome.last.file.has_requests();
   return Arrow(from.windows, to.windows, "fault", "faults") +
-         (is_generated ? Grouped(from.requests) + " -> generated requests, "
+         (is_generated ? Count(from.requests, "listed request") + " -> random ones, "
                        : Arrow(from.requests, to.requests, "request", "requests")) +
          stalls + Arrow(from.nodes, to.nodes, "node", "nodes") +
          Arrow(from.settings, to.settings, "setting", "settings") + events;
@@ -399,14 +401,14 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
 
 std::string OddsText(const Explanation& explanation) {
   if (explanation.odds.empty()) return "";
-  std::string text =
-      "odds          probability of the same violation when everything after this event is re-randomised (" +
-      Grouped(explanation.runs) + " runs)\n";
+  std::string text = "odds          when the violation became likely: each line is the share of " +
+                     Count(explanation.runs, "further run") + " that have it\n";
   std::optional<std::uint64_t> last;
   for (const Odds& odds : explanation.odds) {
     if (last == odds.violated) continue;  // as before
     last = odds.violated;
     text += "  " + WholePercent(odds.violated, explanation.runs) + "  " + After(explanation, odds) + "\n";
+    if (odds.violated == explanation.runs) break;
   }
   return text;
 }

@@ -10,6 +10,9 @@
 
 namespace tools {
 
+// It stands above a CauseText.
+inline constexpr const char* kHeadingOfCause = "cause         the faults, requests and settings of this file\n";
+
 inline constexpr std::size_t kMostSteps = 40;  // of `explain --steps`
 
 // "9 -> 2 faults, 214 -> 1 requests, 7 -> 3 nodes, 31 -> 4 settings, 18 226 -> 143 events".

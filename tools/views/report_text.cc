@@ -189,7 +189,7 @@ std::string Moment(const sim::Report& report) {
   }
   std::string text = "at event " + Grouped(violation.event) + " (";
   if (violation.node) text += NameOfNode(report.node_names, core::Number(*violation.node)) + ", ";
-  return text + Seconds(violation.time) + ")";
+  return text + Seconds(violation.time) + ")" + EarlierCauseText(violation);
 }
 
 // Whether any fault hit a node of this role. Many protocols have no leaders.
@@ -341,8 +341,8 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
     text += Label("stalled") + "work was pending after the fault phase, so the links stopped losing packets\n";
   if (report.behind) {
     text += Label("behind") + NameOfNode(report.node_names, core::Number(report.behind->node)) +
-            " ran behind the others for " + Seconds(report.behind->length) + " from " + Seconds(report.behind->from) +
-            "\n";
+            " lagged behind the other nodes for " + Rounded(report.behind->length) + ", starting at " +
+            Rounded(report.behind->from) + "\n";
   }
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
   if (report.spans && report.spans->fates.partial + report.spans->fates.lost + report.spans->fates.sampled_out > 0)
@@ -439,7 +439,7 @@ std::string TotalLines(const Summary& summary, const Style& style) {
   text += Label("faults") +
           (kinds.size() <= kMostKinds ? absl::StrJoin(kinds, ", ")
                                       : Count(kinds.size(), "kind") + ", " + Count(windows, "window")) +
-          "; " + Count(effects, "effect");
+          "; " + Count(effects, "effect") + (effects > 0 ? " on messages, clocks, disks or nodes" : "");
   if (!harmless.empty()) text += style.Doubtful("; did nothing: " + Readable(absl::StrJoin(harmless, ", ")));
   return text + "\n";
 }
@@ -527,7 +527,7 @@ std::string ViolationText(const sim::Plan& plan, const sim::Report& report, cons
   const sim::Violation& violation = *report.violation;
   std::string text = "\n" + style.Bad("VIOLATED") + "  " + violation.monitor + "  in " + plan.name + ", seed " +
                      std::to_string(report.seed) + ", " + Moment(report) + "\n  " +
-                     scenarios::Printable(violation.explanation) + "\n" + StackText(violation);
+                     scenarios::Printable(SentenceOf(violation)) + "\n" + StackText(violation);
   if (!tail.empty()) text += "  the last " + Count(tail.size(), "line") + " of the recording:\n";
   for (const std::string& line : tail) text += "    " + Readable(line) + "\n";
   return text;
@@ -538,7 +538,7 @@ std::string SeedLine(const sim::Plan& plan, const sim::Report& report, const Sty
                      Painted(report.outcome, Padded(VerdictWords(plan, report), kVerdictWidth), style);
   if (report.violation) {
     line +=
-        report.violation->monitor + " " + Moment(report) + "  " + scenarios::Printable(report.violation->explanation);
+        report.violation->monitor + " " + Moment(report) + "  " + scenarios::Printable(SentenceOf(*report.violation));
   }
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (!shortfall.monitor.empty()) line += shortfall.monitor + "  " + scenarios::Printable(shortfall.text) + "  ";

@@ -32,7 +32,7 @@ std::string LossText(const SpanTotals& totals) {
 
 std::string StampsText(const SpanTotals& totals) {
   std::string text = absl::StrCat(Grouped(totals.early_children), " of ", Grouped(totals.children),
-                                  " children start before their parent");
+                                  " child spans start before their parent");
   if (totals.early_children == 0) return text;
   return text + ", by up to " + Seconds(std::chrono::ceil<std::chrono::milliseconds>(totals.most_early));
 }
@@ -46,7 +46,7 @@ std::string LossLimitText(const SpanTotals& totals, const sim::Plan* plan) {
 
 std::string StampsLimitText(const SpanTotals& totals, const sim::Plan* plan) {
   if (totals.early_children == 0) return "";
-  if (plan == nullptr) return "expect.max_clock_skew limits the skew of a scenario";
+  if (plan == nullptr) return "that is allowed, unless the scenario sets expect.max_clock_skew";
   if (!plan->max_clock_skew) return "--set expect.max_clock_skew=0s makes that a failure";
   return "expect.max_clock_skew allows " + core::FormatDuration(*plan->max_clock_skew);
 }

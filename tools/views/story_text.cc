@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_join.h"
 #include "protocols/core/text.h"
+#include "tools/explaining/brief_messages.h"
 #include "tools/support/number_text.h"
 #include "tools/views/waterfall_text.h"
 
@@ -50,6 +51,19 @@ std::string ShortSentence(const story::Story& story, const story::Line& line) {
   return fitted == text ? text : fitted + " ...";
 }
 
+// Only in a printed message. A file or a pipe gets asterisks in place of a colour.
+std::string WithDecisiveValues(const std::string& text, const story::Story& story, const Style& style) {
+  std::size_t at = std::min(text.find('{'), text.size());
+  std::string marked = text.substr(0, at);
+  while (at < text.size()) {
+    const std::size_t size = story::DecisiveValueAt(text, at, story.decisive);
+    const std::string part = text.substr(at, std::max<std::size_t>(size, 1));
+    marked += size == 0 ? part : style.color ? style.Bad(part) : "*" + part + "*";
+    at += part.size();
+  }
+  return marked;
+}
+
 // On a terminal, a sentence goes on below itself.
 std::string FittedSentence(const std::string& sentence, std::size_t width) {
   constexpr std::size_t kIndent = 23, kLeastRoom = 40;
@@ -63,15 +77,13 @@ bool NeedsEffects(const story::Story& story, const story::Line& line) {
   return story.trace || line.kind == story::Kind::kStart || line.detail == story::Detail::kFinalState;
 }
 
-// In a file or a pipe, each step has one line. A terminal with colours gets indented rows.
+// Indented rows below the step.
 std::string EffectsText(const story::Line& line, std::size_t width) {
-  constexpr std::size_t kIndent = 25, kLeastRoom = 40;
-  if (line.effects.empty()) return "";
-  const std::string effects = "=> " + scenarios::Printable(line.effects);
-  if (width < kIndent + kLeastRoom) return "  " + effects;
+  constexpr std::size_t kIndent = 25, kLeastRoom = 40, kWidthOfFiles = 120;
+  if (width < kIndent + kLeastRoom) width = kWidthOfFiles;
   std::string text;
-  for (const std::string& row : WrappedRows(effects, width - kIndent, SIZE_MAX))
-    text.append("\n").append(kIndent, ' ').append(row);
+  for (const std::string& row : WrappedRows(scenarios::Printable(line.effects), width - kIndent, SIZE_MAX))
+    text.append("\n").append(kIndent, ' ').append(row, 0, row.find_last_not_of(' ') + 1);
   return text;
 }
 
@@ -123,19 +135,23 @@ std::string StoryText(const story::Story& story, std::size_t most, const Style& 
   constexpr std::size_t kEventWidth = 7, kTimeWidth = 13;
   std::string text = StoryColumn("event", kEventWidth) + StoryColumn("time", kTimeWidth);
   const std::vector<const story::Line*> chosen = story.Choose(most);
-  text += std::ranges::any_of(chosen, &story::Line::proves) ? "   (* shows the violation)\n" : "\n";
+  bool has_marks = false;
+  std::string rows;
   for (const story::Line* line : chosen) {
     std::string time,
         told = scenarios::Printable(most == story::kAllLines ? story.Sentence(*line) : ShortSentence(story, *line));
     core::AppendDuration(time, line->time);
     told = FittedSentence(told, style.color ? ScreenWidth() : 0);
+    const std::size_t unmarked = told.size();
+    if (!line->proves && line->kind == story::Kind::kMessage) told = WithDecisiveValues(told, story, style);
+    has_marks = has_marks || line->proves || (told.size() > unmarked && !style.color);
     if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
     if (story::IsLoss(*line) || line->proves) told = style.Bad(told);
     if (NeedsEffects(story, *line)) told += EffectsText(*line, style.color ? ScreenWidth() : 0);
-    text += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
-    text.append(line->proves ? " * " : "   ").append(told).append("\n");
+    rows += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
+    rows.append(line->proves ? " * " : "   ").append(told).append("\n");
   }
-  return text;
+  return text + (has_marks ? "   (* shows the violation)\n" : "\n") + rows;
 }
 
 std::string LeftOutOfStory(const story::Story& story, std::size_t most) {
