@@ -51,6 +51,9 @@ function(faultline_group_tests target)
   foreach(source ${ARGN})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder FILENAME group)
+    if(folder MATCHES "/tests/tools/[a-z_]+$")  # these folders are too small for groups of their own
+      set(group tools)
+    endif()
     if(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
       set(group storms)
     endif()

@@ -1,4 +1,4 @@
-# Checks of the manual. tests/tools/readme_test.cc plays its commands.
+# Checks of the manual. tests/tools/commands/readme_test.cc plays its commands.
 function(faultline_docs_test name script)
   add_test(NAME docs.${name} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/${script} ${ARGN})
   set_tests_properties(docs.${name} PROPERTIES TIMEOUT 300)

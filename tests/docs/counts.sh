@@ -32,7 +32,7 @@ says docs/findings/defects.md \
 says docs/results.md "of $(count tests/mutants/*/Y*.patch)** bugs"
 says docs/collectors/collector-model.md "Collector's $(grep -c '^ *{"[a-z_]*", Type::' scenarios/format/tier_policies.cc) types"
 says docs/development/collector.md \
-  "all $(sed -n '/ Cases() {$/,/^}/p' tests/tools/real_collector_test.cc | grep -c '^      {') cases"
+  "all $(sed -n '/ Cases() {$/,/^}/p' tests/tools/sizing/real_collector_test.cc | grep -c '^      {') cases"
 
 backstops=$(grep -l 'kTraits = .*kBackstop' invariants/*/*.cc | sed 's,.*/,,; s/\.cc$//; s/_/-/g' | enumerate)
 says docs/reference/invariants.md "The backstops are $backstops."

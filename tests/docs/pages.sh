@@ -1,5 +1,5 @@
 #!/bin/sh
-# Keeps the README short, and keeps program output in the blocks that tests/tools/readme_test.cc plays.
+# Keeps the README short, and keeps program output in the blocks that tests/tools/commands/readme_test.cc plays.
 #
 #   pages.sh TREE
 #

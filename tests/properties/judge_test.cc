@@ -296,9 +296,10 @@ TEST(TypedScenarios, SetEveryField) {
     EXPECT_FALSE(scenarios::LoadScenario("consistency", {&set, 1}).ok()) << set;
     ASSERT_TRUE(scenarios::Set(set, base, where).ok());
   }
-  ASSERT_TRUE(scenarios::Set("workload.model=queue", base, where).ok());     // see tests/tools/workloads_test.cc
-  ASSERT_TRUE(scenarios::Set("workload.lease=1s", base, where).ok());        // see promises_test.cc
-  ASSERT_TRUE(scenarios::Set("expect.availability=90%", base, where).ok());  // see tests/tools/availability_test.cc
+  ASSERT_TRUE(scenarios::Set("workload.model=queue", base, where).ok());  // see tests/tools/binding/workloads_test.cc
+  ASSERT_TRUE(scenarios::Set("workload.lease=1s", base, where).ok());     // see promises_test.cc
+  ASSERT_TRUE(
+      scenarios::Set("expect.availability=90%", base, where).ok());  // see tests/tools/binding/availability_test.cc
   RemoveSetFields(base, unset);
   for (std::uint64_t seed = 0; seed < 20'000 && !unset.empty(); ++seed)
     RemoveSetFields(TypeScenario({"raft"}, 80, seed).Prepare()->scenario.proto, unset);

@@ -49,8 +49,8 @@ endif()
 
 add_executable(readers_test ../harness/golden.cc)
 foreach(pattern core/* protocols/json protocols/otlp* protocols/trace_files protocols/tracing/* scenarios/kind scenarios/load
-    scenarios/seed_file scenarios/text scenarios/tier_* tools/check* tools/field_* tools/history_events tools/history_file
-    tools/maelstrom tools/import* scenarios/programs tools/otlp_http tools/wire tools/fact_*)
+    scenarios/seed_file scenarios/text scenarios/tier_* tools/*/check* tools/*/field_* tools/*/history_events
+    tools/*/history_file tools/programs/* tools/import/* scenarios/programs tools/*/fact_*)
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${pattern}_test.cc)
   if(NOT sources)
     message(FATAL_ERROR "no test matches tests/${pattern}_test.cc")

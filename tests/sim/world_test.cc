@@ -195,7 +195,7 @@ FaultPlan Example(const FaultKind& kind) { return Every(std::string(kind.name), 
 
 TEST(Faults, EveryKindReportsWindowsAndEffects) {
   for (const FaultKind* kind : FaultKinds()) {
-    if (kind->order) continue;                  // tests/tools/orders_test.cc
+    if (kind->order) continue;                  // tests/tools/experiments/orders_test.cc
     if (kind->traits.needs_programs) continue;  // tests/programs/faults/operator_test.cc
     if (kind->traits.is_chain) continue;        // handovers_test.cc
     Plan plan = Quiet();

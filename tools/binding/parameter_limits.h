@@ -1,7 +1,8 @@
 // Parameter limits: the values that a shipped protocol accepts but does not use as given.
 //
 // Protocols clamp some counts, mostly to the size of the cluster. Swarms and stored scenarios rely on that, so such a
-// value gets a note and is no error. tests/tools/parameter_limits_test.cc compares each limit with the protocol's runs.
+// value gets a note and is no error. tests/tools/binding/parameter_limits_test.cc compares each limit with the
+// protocol's runs.
 #pragma once
 
 #include <cstdint>

@@ -7,7 +7,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tests/tools/chain_node.h"
+#include "tests/tools/binding/chain_node.h"
 #include "tools/bind.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/summary.h"

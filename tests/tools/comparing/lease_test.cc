@@ -12,7 +12,7 @@
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
 #include "tests/harness/temporary_folder.h"
-#include "tests/tools/lease_node.h"
+#include "tests/tools/comparing/lease_node.h"
 #include "tools/bind.h"
 #include "tools/commands.h"
 #include "tools/support/exit_code.h"
