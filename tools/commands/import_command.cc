@@ -114,22 +114,4 @@ void AddImportOptions(Command& command, ImportOptions& options) {
   }
 }
 
-std::vector<std::string> ImportArguments(const ImportOptions& options) {
-  std::vector<std::string> words;
-  const auto add = [&](std::string_view name, const std::string& value) {
-    if (value.empty()) return;
-    words.emplace_back(name.substr(0, name.find(' ')));  // without the name of its value
-    words.push_back(value);
-  };
-  for (const auto& option : kImportCounts) {
-    if (const auto& count = options.*option.field) add(option.name, std::to_string(*count));
-  }
-  for (const auto& option : kImportTexts) add(option.name, options.*option.field);
-  for (const auto& option : kImportLists) {
-    for (const std::string& value : options.*option.field)
-      add(option.name, option.field == &ImportOptions::env ? value.substr(0, value.find('=') + 1) + "..." : value);
-  }
-  return words;
-}
-
 }  // namespace tools

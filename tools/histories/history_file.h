@@ -1,6 +1,6 @@
 // History files: the requests and replies of clients, from a run or from a real cluster. `faultline check` reads them.
 //
-// Our format has one line per operation (history_lines.h; the documentation in this folder lists the fields). Jepsen's
+// Our format has one line per operation (history_lines.h; docs/guides/histories.md lists the fields). Jepsen's
 // has one record per event (history_events.h). The first record determines the format, not the file name. A file
 // that does not begin with a valid record is searched for the events of a log (history_log.h).
 //

@@ -1,4 +1,4 @@
-// Our own history format: one record per operation, with its call and its return. The documentation in this folder
+// Our own history format: one record per operation, with its call and its return. docs/guides/histories.md
 // lists the fields. An unknown field is an error, since its author may have expected it to affect the verdict.
 #pragma once
 

@@ -40,11 +40,8 @@ struct ImportOptions {
   bool operator==(const ImportOptions&) const = default;
 };
 
-// Adds every option but `files`. This function and the next are defined beside the command `import`.
+// Adds every option but `files`. This function is defined beside the command `import`.
 void AddImportOptions(Command& command, ImportOptions& options);
-
-// The options that were given, without `files`, as arguments of a command. Values of --env are replaced by "...".
-std::vector<std::string> ImportArguments(const ImportOptions& options);
 
 // Where a user changes a setting.
 struct YamlKey {

@@ -30,7 +30,7 @@ std::optional<Cursor> MountOf(const Cursor& directory, const Collector& collecto
 }
 
 // A container's own files end with it, and an emptyDir with its pod.
-void NoteLife(const Cursor& mount, const Cursor& volume, const Collector& collector, Findings& findings) {
+void WarnOfVolumeLifetime(const Cursor& mount, const Cursor& volume, const Collector& collector, Findings& findings) {
   const auto note = [&](const std::string& text, unsigned risks) {
     findings.NotModelled((volume.exists() ? volume : mount).where,
                          absl::StrCat("the volume ", SafeName(mount["name"].text()), " ", text), risks);
@@ -83,7 +83,7 @@ Cursor ReadVolume(const Cursor& extension, const Collector& collector, Findings&
   for (const Cursor& each : collector.volumes.Children()) {
     if (each["name"].text() == (*mount)["name"].text()) volume = each;
   }
-  NoteLife(*mount, volume, collector, findings);
+  WarnOfVolumeLifetime(*mount, volume, collector, findings);
   return SizeOfVolume(*mount, volume, collector);
 }
 

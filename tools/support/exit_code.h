@@ -1,4 +1,4 @@
-// Exit codes. Scripts can rely on them; the documentation in this folder has the table.
+// Exit codes. Scripts can rely on them; docs/reference/commands.md has the table.
 #pragma once
 
 #include <initializer_list>

@@ -33,7 +33,7 @@ class CallSupplier {
   }
 
   CallFindings Take(const Audit& audit) && {
-    for (const auto& [call, root] : audit.restarts) SupplyRestart(call, log_.spans[root]);
+    for (const auto& [call, root] : audit.restarts) ReportRestartedTrace(call, log_.spans[root]);
     for (std::uint32_t place = 0; place < log_.calls.size(); ++place) {
       const WireCall& call = log_.calls[place];
       findings_.subject = findings_.violated != nullptr ? findings_.subject : Subject(place, call.from);
@@ -67,7 +67,7 @@ class CallSupplier {
     Tell(call.from, facts::CallMade{span, sent});
   }
 
-  void SupplyRestart(std::uint32_t place, const WireSpan& root) {
+  void ReportRestartedTrace(std::uint32_t place, const WireSpan& root) {
     if (findings_.violated != nullptr) return;
     const WireCall& call = log_.calls[place];
     findings_.subject = {root.trace, root.id, place, call.to};
