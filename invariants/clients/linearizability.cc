@@ -72,11 +72,13 @@ struct Linearizability {
   static std::string Explain(std::uint64_t key, const consistency::UniqueRegister::Clash& clash) {
     const std::string where = "on key " + core::Text(key) + ", ";
     const std::string value = clash.value ? "the value " + core::Text(*clash.value) : "nothing";
-    if (!clash.other && !clash.value) return where + "a read returned no value, although a write had completed before";
+    if (!clash.other && !clash.value)
+      return where + "a read returned no value, although a write had taken effect before";
     if (!clash.other)
       return where + value + " was read, although no client had written it or a later write had replaced it";
-    const std::string other = *clash.other ? "the value " + core::Text(**clash.other) : "nothing";
-    return where + other + " was there before " + value +
+    if (!*clash.other)
+      return where + "a read returned no value, although an operation on " + value + " had returned before it began";
+    return where + "the value " + core::Text(**clash.other) + " was there before " + value +
            " and after it: an operation on each value was called after one on the other had returned";
   }
 };

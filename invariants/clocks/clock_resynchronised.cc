@@ -66,7 +66,7 @@ struct ClockResynchronised {
                                           std::to_string(last.heard) + " of " + std::to_string(servers[node]) +
                                           " servers");
     if (last.knows) return Ruling::Fine();
-    return JudgeUnconverged(settle, core::Text(node) + ", which is up, does not know what time it is");
+    return JudgeUnconverged(settle, core::Text(node) + ", which is up, ends without a recent claim to know the time");
   }
 };
 

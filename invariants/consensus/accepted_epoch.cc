@@ -19,7 +19,7 @@ struct AcceptedEpoch {
   Ruling On(core::NodeId node, const facts::CurrentEpochSet& f) {
     if (f.epoch <= accepted[node]) return Ruling::Fine();
     return Ruling::Broken("the current epoch of " + core::Text(node) + " is " + core::Text(f.epoch) +
-                          ", it has accepted " + core::Text(accepted[node]));
+                          ", but it has accepted only " + core::Text(accepted[node]));
   }
 };
 

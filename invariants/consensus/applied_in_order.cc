@@ -50,7 +50,8 @@ struct AppliedInOrder {
 
  private:
   static Ruling Ahead(core::NodeId node, const Progress& progress) {
-    return Ruling::Broken(node, " applied up to ", progress.applied, ", committed up to ", progress.committed);
+    return Ruling::Broken(node, " applied up to ", progress.applied, ", but has committed only up to ",
+                          progress.committed);
   }
 };
 

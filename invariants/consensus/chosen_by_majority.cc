@@ -16,13 +16,13 @@ struct ChosenByMajority {
 
   Ruling On(core::NodeId node, const facts::ValueChosen& f, const LogViews& logs) {
     const NamedValue* named = logs.slots().Find(f.slot, f.ballot, f.value);
-    if (named == nullptr || !named->proposed) return Ruling::Broken(Chose(node, f) + " that nobody proposed");
+    if (named == nullptr || !named->proposed) return Ruling::Broken(Chose(node, f) + "; nobody proposed it there");
     const core::Membership* deciders = logs.slots().DecidersOf(f.slot);
     if (deciders == nullptr) return Ruling::Noted();
     if (deciders->HasMajority([named](core::NodeId voter) { return named->voters.Contains(voter); })) {
       return Ruling::Fine();
     }
-    return Ruling::Broken(Chose(node, f) + "; no majority of " + core::Text(*deciders) + " has accepted it");
+    return Ruling::Broken(Chose(node, f) + "; no majority of " + core::Text(*deciders) + " has accepted it there");
   }
 
  private:

@@ -17,8 +17,8 @@ struct CommitMonotone {
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) { return GoOn(node, f.index, "went back to"); }
   Ruling On(core::NodeId node, const facts::SnapshotTaken& f) {
     if (f.index <= committed[node]) return Ruling::Fine();
-    return Ruling::Broken(core::Text(node) + " took a snapshot of " + core::Text(f.index) + ", committed up to " +
-                          core::Text(committed[node]));
+    return Ruling::Broken(core::Text(node) + " took a snapshot of " + core::Text(f.index) +
+                          ", but has committed only up to " + core::Text(committed[node]));
   }
   Ruling On(core::NodeId node, const facts::Crashed&) {
     committed[node] = {};

@@ -47,7 +47,7 @@ struct CommittedIsDurable {
   Ruling On(core::NodeId node, const facts::LogTruncated& f) {
     const core::Index committed = parts[node].index;
     if (f.from > committed) return Ruling::Fine();
-    return Ruling::Broken(node, " cut its log at ", f.from, ", committed up to ", committed);
+    return Ruling::Broken(node, " cut its log at ", f.from, ", although it had committed up to ", committed);
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
     std::vector<Ruling> rulings;

@@ -21,7 +21,7 @@ struct CommittedPrefixes {
     if (shared.value == 0 || shared.value > log.size()) return Ruling::Noted();  // see committed-is-durable
     if (log.ChainAt(shared) == logs.committed().ChainAt(shared)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " has committed up to " + core::Text(f.index) +
-                          ", but the log that other nodes committed up to " + core::Text(shared) + " differs");
+                          ", but a different log was committed up to " + core::Text(shared) + " before");
   }
   // LogViews stores the logs. Listing this fact excludes Paxos, whose slots may have holes.
   Ruling On(core::NodeId, const facts::LogRecovered&) { return Ruling::Noted(); }

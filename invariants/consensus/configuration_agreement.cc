@@ -55,7 +55,7 @@ struct ConfigurationAgreement {
       const Configured& known = *(behind - 1);
       if (known.membership != opinion.membership) {
         return Ruling::Broken("according to " + core::Text(node) + ", " + core::Text(opinion.from) + " is decided by " +
-                              core::Text(opinion.membership) + "; according to other nodes, entries from " +
+                              core::Text(opinion.membership) + "; according to an earlier commit, entries from " +
                               core::Text(known.from) + " on are decided by " + core::Text(known.membership));
       }
       ++judged;

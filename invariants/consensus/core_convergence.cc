@@ -60,14 +60,14 @@ struct CoreConvergence {
  private:
   Ruling Judge(core::NodeId node, const LogViews& logs) {
     if (applied[node] < owed) {
-      const std::string problem = core::Texts(node, " has applied up to ", applied[node],
-                                              ", another healed node was at ", owed, " long before the end");
+      const std::string problem = core::Texts(node, " has applied up to ", applied[node], ", but a healed node was at ",
+                                              owed, " long before the end");
       if (applied[node] <= at_closing[node]) return JudgeUnconverged(settle, problem);
       return JudgeSlow(settle, problem, owed.value - applied[node].value, applied[node].value - at_closing[node].value);
     }
     const LogView& committed = logs.committed();
     if (owed.value > committed.size() || logs[node].Holds(owed, committed.ChainAt(owed))) return Ruling::Fine();
-    return Ruling::Broken("the log of ", node, " differs from the entries committed up to ", owed,
+    return Ruling::Broken("the log of ", node, " lacks some of the entries committed up to ", owed,
                           " long before the end");
   }
 };

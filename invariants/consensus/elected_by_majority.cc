@@ -74,10 +74,10 @@ struct ElectedByMajority {
   [[nodiscard]] std::vector<Ruling> AtEnd() const {
     std::vector<Ruling> rulings;
     if (!unelected) return rulings;
-    rulings.push_back(
-        Ruling::Broken(core::Texts(unelected->node, " was elected in ", unelected->epoch, " with durable votes from ",
-                                   unelected->voters, ", which is no majority of ", unelected->membership))
-            .With({.nodes = {unelected->node}, .cause_at = unelected->at}));
+    rulings.push_back(Ruling::Broken(core::Texts(unelected->node, " was elected in ", unelected->epoch,
+                                                 " with durable votes from at most ", unelected->voters,
+                                                 ", which is no majority of ", unelected->membership))
+                          .With({.nodes = {unelected->node}, .cause_at = unelected->at}));
     return rulings;
   }
 };

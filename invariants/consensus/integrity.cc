@@ -39,8 +39,9 @@ struct Integrity {
     Transaction& transaction = told.At(f.counter);
     if (transaction.broadcast || transaction.delivered) {
       if (transaction.index != f.index || transaction.command != f.command) {
-        return Ruling::Broken(node, " delivers at ", f.index, " a transaction that was not broadcast as ", f.epoch, ".",
-                              f.counter);
+        return Ruling::Broken(node, " delivers at ", f.index, " the transaction ", f.epoch, ".", f.counter,
+                              ", which was ", transaction.broadcast ? "broadcast" : "delivered", " at ",
+                              transaction.index, transaction.command == f.command ? "" : " with another command");
       }
       transaction.delivered = true;
       return Ruling::Fine();

@@ -39,7 +39,8 @@ struct LogMatching {
     }
     const std::uint64_t chain = log.ChainAt(f.index);
     if (places.Reach(f.index.value - 1).ChainOf(f.epoch, chain) == chain) return Ruling::Fine();
-    return Ruling::Broken(node, " and another node hold different logs up to the entry ", f.index, " of ", f.epoch);
+    return Ruling::Broken(node, " has the entry ", f.index, " of ", f.epoch,
+                          ", but its log up to there differs from an earlier log with that entry");
   }
 };
 

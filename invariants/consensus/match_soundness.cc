@@ -26,10 +26,14 @@ struct MatchSoundness {
     if (f.match.value <= ours.size() && theirs.Holds(f.match, ours.ChainAt(f.match))) return Ruling::Fine();
     if (theirs.size() < f.match.value) {
       return Ruling::Broken(leader, ", leader of ", f.epoch, ", counts on ", f.follower, " up to ", f.match,
-                            "; its durable log ends at ", core::Index{theirs.size()});
+                            "; the follower's durable log ends at ", core::Index{theirs.size()});
+    }
+    if (ours.size() < f.match.value) {
+      return Ruling::Broken(leader, ", leader of ", f.epoch, ", counts on ", f.follower, " up to ", f.match,
+                            "; its own durable log ends at ", core::Index{ours.size()});
     }
     return Ruling::Broken(leader, ", leader of ", f.epoch, ", counts on ", f.follower, " up to ", f.match,
-                          "; its durable log differs");
+                          "; their durable logs differ");
   }
 };
 

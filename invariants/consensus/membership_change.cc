@@ -63,7 +63,8 @@ struct MembershipChange {
     if (!first) first = membership;
     if (AlwaysMeet(*first, membership)) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " begins with the members " + core::Text(membership) +
-                          ", another node with " + core::Text(*first) + ": some majorities do not intersect");
+                          ", but the first node began with " + core::Text(*first) +
+                          ": some majorities do not intersect");
   }
   static Ruling JudgeChange(core::NodeId node, const Current& before, const facts::MembershipAdopted& f,
                             const LogViews& logs) {

@@ -59,7 +59,7 @@ struct OneLeaderFollowed {
       });
     });
     rulings.push_back(agreed ? Ruling::Fine()
-                             : JudgeUnconverged(settle, "no leader was followed by all:" + Describe()));
+                             : JudgeUnconverged(settle, "near the end, no leader was followed by all:" + Describe()));
     return rulings;
   }
 

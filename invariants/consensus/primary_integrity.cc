@@ -58,7 +58,7 @@ struct PrimaryIntegrity {
   [[gnu::always_inline]] static Ruling Broken(core::Epoch epoch, const Leadership& leadership, core::Epoch earlier,
                                               core::Index index) {
     return Ruling::Broken(leadership.primary, " broadcast in ", epoch, " when it had delivered up to ",
-                          leadership.delivered, "; ", index, " of ", earlier, " is delivered elsewhere");
+                          leadership.delivered, ", but some node delivers ", index, " of ", earlier);
   }
 };
 

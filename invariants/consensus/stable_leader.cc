@@ -55,8 +55,8 @@ struct StableLeader {
     if (!timely || f.epoch < last_of_storm || std::ranges::count(healed, node) == 0) return Ruling::Noted();
     if (current && f.epoch <= current->epoch) return Ruling::Noted();  // announced late, after a slow sync
     if (current && IsFollowedByAll(*current) && !replaced.Insert(current->leader)) {
-      return Ruling::Broken(node, " was elected in ", f.epoch, " although all nodes followed ", current->leader, " in ",
-                            current->epoch, "; ", current->leader,
+      return Ruling::Broken(node, " was elected in ", f.epoch, " although all healed nodes followed ", current->leader,
+                            " in ", current->epoch, "; ", current->leader,
                             " has lost its leadership twice without a fault or a request");
     }
     current = Leadership{node, f.epoch};

@@ -36,8 +36,8 @@ struct StateMachineSafety {
       return Ruling::Noted();
     }
     if (first.epoch == f.epoch && first.command == f.command) return Ruling::Fine();
-    return Ruling::Broken(first.node, " applied an entry of ", first.epoch, " at ", f.index, ", ", node, " one of ",
-                          f.epoch);
+    return Ruling::Broken(first.node, " applied an entry of ", first.epoch, " at ", f.index, ", and ", node,
+                          " another one of ", f.epoch);
   }
   Ruling On(core::NodeId node, const facts::SnapshotTaken& f) { return Compare(node, f.index, f.state); }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) { return Compare(node, f.index, f.state); }

@@ -41,8 +41,10 @@ struct LeaseDeadline {
   }
   Ruling On(core::NodeId node, const facts::LeaseTrusted& f) {
     const Holder& holder = holders[node];
-    if (holder.session != f.session || !holder.granted)
-      return Ruling::Broken(core::Texts(node, " acts as the holder, but ", f.session, " was not granted the lock"));
+    if (holder.session != f.session || !holder.granted) {
+      const char* const why = holder.session == f.session ? " was not granted the lock" : " is not its latest session";
+      return Ruling::Broken(core::Texts(node, " acts as the holder, but ", f.session, why));
+    }
     if (f.until <= holder.until) return Ruling::Fine();
     return Ruling::Broken(core::Texts(node, " counts on ", f.session, " until ", f.until,
                                       " on its clock; the lease is safe only until ", holder.until));

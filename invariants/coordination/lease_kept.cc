@@ -41,9 +41,12 @@ struct LeaseKept {
   }
   Ruling On(core::NodeId leader, const facts::ExpiryProposed& f) {
     const Renewal& known = applied[leader][f.session.node];
-    if (known.session == f.session && known.attempt == f.attempt && f.at >= known.due) return Ruling::Fine();
-    return Ruling::Broken(core::Texts(leader, " lets ", f.session, " expire at ", f.at,
-                                      " on its clock, but the lease of ", known.session, " runs until ", known.due));
+    const bool is_last = known.session == f.session && known.attempt == f.attempt;
+    if (is_last && f.at >= known.due) return Ruling::Fine();
+    const std::string why = is_last
+                                ? core::Texts("its lease runs until ", known.due)
+                                : core::Texts("its renewal ", f.attempt, " is not the last that this node has applied");
+    return Ruling::Broken(core::Texts(leader, " lets ", f.session, " expire at ", f.at, " on its clock, but ", why));
   }
   Ruling On(core::NodeId, const facts::SessionEnded& f) {
     if (!revisions.IsNew(f.revision)) return Ruling::Noted();

@@ -56,7 +56,9 @@ struct SagaGuarantee {
     open.erase(f.saga);
     const std::uint64_t wrong = (saga.applied & ~saga.compensated) ^ (f.completed ? BitOf(saga.steps) - 1 : 0);
     if (wrong == 0) return Ruling::Fine();
-    return Broken(f.saga, static_cast<std::uint32_t>(std::countr_zero(wrong)),
+    const auto step = static_cast<std::uint32_t>(std::countr_zero(wrong));
+    if (f.completed && step >= saga.steps) return Broken(f.saga, step, "is in effect, but the saga has no such step");
+    return Broken(f.saga, step,
                   f.completed ? "is not in effect, but the saga has completed"
                               : "is in effect, but the saga has ended without completing");
   }

@@ -23,8 +23,7 @@ struct NoResurrection {
     const UpdatePlace place = PlaceOf(f);
     UpdatePlace& before = *standing[node].TryEmplace(f.subject, place).first;
     if (place < before) {
-      return Ruling::Broken(core::Text(node) + " brings back " + Name(f.name) + ", which " + Name(before.name) +
-                            " had replaced there");
+      return Ruling::Broken(core::Text(node) + " replaces " + Name(before.name) + " with the older " + Name(f.name));
     }
     before = place;
     return Ruling::Fine();

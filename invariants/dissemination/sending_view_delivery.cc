@@ -41,7 +41,8 @@ struct SendingViewDelivery {
     for (const facts::UpdateName& name : late) {
       if (IsBrought(name, before, f.members)) continue;
       return Ruling::Broken(core::Text(node) + " has executed " + Name(name) + " of view " + core::Text(issued[name]) +
-                            " before it installs view " + core::Text(f.view) + ", and no member of that view has it");
+                            " before it installs view " + core::Text(f.view) +
+                            ", and no new member of that view has it");
     }
     return Ruling::Fine(static_cast<std::uint32_t>(late.size()));
   }

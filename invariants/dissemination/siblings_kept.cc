@@ -149,8 +149,11 @@ struct SiblingsKept {
     }
     for (const facts::UpdateName& name : about.standing) {
       if (about.unseen.count(name) > 0 || issued[name].removal) continue;
+      const auto supersedes = [&](const facts::UpdateName& other) { return issued[other].past.Contains(name); };
+      const bool is_superseded = std::ranges::any_of(about.unseen, supersedes);
       return Ruling::Broken(core::Text(node) + " keeps " + Name(name) +
-                            ", though it knows a version that supersedes it");
+                            (is_superseded ? ", though it knows a version that supersedes it"
+                                           : ", which it has not announced as a known version of that key"));
     }
     return Ruling::Fine();
   }

@@ -61,7 +61,7 @@ struct StrongConvergence {
     if (first) return Ruling::Noted();
     if (seen->standing == state.standing.value) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " knows the same updates as " + core::Text(seen->by) +
-                          " but has a different state, now that it knows " + Name(f.name));
+                          " did, but has a different state, now that it knows " + Name(f.name));
   }
 };
 

@@ -48,7 +48,7 @@ struct SwimAccuracy {
     if (suspected && f.at - suspicion->since >= views[node].least) return Ruling::Fine();
     const std::string claim = core::Text(node) + " declares that " + core::Text(f.member) + " is " +
                               Name({f.incarnation, facts::MemberStatus::kDead});
-    if (!suspected) return Ruling::Broken(claim + ", and has not suspected it");
+    if (!suspected) return Ruling::Broken(claim + ", but does not suspect that incarnation");
     return Ruling::Broken(claim + ", having suspected it for " + core::Text(f.at - suspicion->since) +
                           "; the minimum is " + core::Text(views[node].least));
   }

@@ -38,10 +38,10 @@ struct SwimProbesAnswered {
     std::vector<Ruling> rulings;
     if (core.size() < 2) return rulings;  // there is no other node to probe
     for (const core::NodeId node : core) {
-      rulings.push_back(
-          answered.Contains(node)
-              ? Ruling::Fine()
-              : JudgeUnconverged(settle, core::Text(node) + ", which is up, has answered nobody's probe lately"));
+      rulings.push_back(answered.Contains(node)
+                            ? Ruling::Fine()
+                            : JudgeUnconverged(settle, core::Text(node) +
+                                                           " is up, but no node has lately got its answer to a probe"));
     }
     return rulings;
   }

@@ -74,10 +74,10 @@ struct UpdatesSpread {
       first = name;
       return false;
     });
-    return JudgeUnconverged(
-        settle, core::Text(node) + " does not know " + Name(first) +
-                    (acknowledged.Contains(first) ? ", which a client was told is safe"
-                                                  : ", which another healed node knew long before the end"));
+    return JudgeUnconverged(settle,
+                            core::Text(node) + " does not know " + Name(first) +
+                                (acknowledged.Contains(first) ? ", which a client was told is safe"
+                                                              : ", which a healed node knew long before the end"));
   }
 };
 

@@ -16,7 +16,7 @@ struct DeadlockFreedom {
     most = std::max(most, f.owed);
     if (!f.still || f.owed == 0) return Ruling::Fine();
     return Ruling::Broken(std::to_string(f.owed) +
-                          " requests are pending, and no node has a message, a timer or a sync to wake it");
+                          " requests or spans are pending, and no node has a message, a timer or a sync to wake it");
   }
 };
 

@@ -20,7 +20,7 @@ struct LivelockFreedom {
     const auto stalled = std::chrono::ceil<std::chrono::milliseconds>(f.stalled);
     return Ruling::Broken("nothing was committed for " + core::FormatDuration(stalled) +
                           " although no fault was active and " + std::to_string(f.owed) +
-                          " requests were pending; the bound is " + core::FormatDuration(f.patience));
+                          " requests or spans were pending; the bound is " + core::FormatDuration(f.patience));
   }
 };
 

@@ -16,8 +16,8 @@ struct SpreadTime {
       return Ruling::Broken("half of the elements took at least " + Text(f.median) +
                             " to reach every node; expect.max_median_spread allows " + Text(*f.allowed_median));
     if (f.allowed_longest && f.longest > *f.allowed_longest)
-      return Ruling::Broken("an element took " + Text(f.longest) + " to reach every node; expect.max_spread allows " +
-                            Text(*f.allowed_longest));
+      return Ruling::Broken("an element took at least " + Text(f.longest) +
+                            " to reach every node; expect.max_spread allows " + Text(*f.allowed_longest));
     const core::Duration limit =
         std::min(f.allowed_median.value_or(core::Duration::max()), f.allowed_longest.value_or(core::Duration::max()));
     if (f.between_reads <= limit) return Ruling::Fine(static_cast<std::uint32_t>(f.elements));

@@ -32,7 +32,7 @@ struct BoundedMemory {
   }
   Ruling On(core::NodeId node, const facts::CollectorLevel& f) {
     if (f.queue_room < 0)
-      return Ruling::Broken(core::Texts("a queue of ", node, " has ", -f.queue_room, " requests too many"));
+      return Ruling::Broken(core::Texts("a queue of ", node, " exceeds its size by ", -f.queue_room));
     if (f.owed == 0 && f.in_memory == 0 && (f.queue_used > 0 || f.memory > 0)) {
       return Ruling::Broken(node, " holds no span, but counts ", f.queue_used, " units in a queue and ", f.memory,
                             " bytes in memory");
@@ -40,7 +40,7 @@ struct BoundedMemory {
     auto& [limits, full_since, acknowledged] = collectors[node];
     if (std::exchange(acknowledged, 0) > 0 && full_since && f.at - *full_since >= limits.check_interval) {
       return Ruling::Broken(
-          core::Texts(node, " acknowledged an export above its memory limit of ", limits.memory_limit, " spans"));
+          core::Texts(node, " acknowledged an export at or above its memory limit of ", limits.memory_limit, " spans"));
     }
     const bool full = limits.memory_limit > 0 && f.in_memory >= limits.memory_limit;
     full_since = full ? std::optional(full_since.value_or(f.at)) : std::nullopt;

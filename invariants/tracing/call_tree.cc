@@ -74,33 +74,33 @@ struct CallTree {
       return Ruling::Broken(node, " made a call with the trace flags ", unsigned{f.context.flags}, " instead of ",
                             unsigned{caller->flags});
     }
-    if (PassesOn(caller->state, f)) return JudgeTrace(f.span, f.context.trace, *caller);
+    if (PassesOn(caller->state, f)) return JudgeTrace(node, f.span, f.context.trace, *caller);
     return Ruling::Broken(core::Text(node) + " received the tracestate \"" + caller->state + "\" and adds \"" +
                           std::string(f.own_member) + "\", but passed on \"" + std::string(f.context.state) + "\"");
   }
 
-  Ruling On(core::NodeId /*store*/, const facts::SpanDecoded& f) {
+  Ruling On(core::NodeId node, const facts::SpanDecoded& f) {
     Operation* const operation = operations.Find(core::FingerprintOf(f.span));
     if (operation == nullptr) return Ruling::Noted();  // it is recorded, or forgotten
     if (f.context.parent != operation->parent) {
-      return Ruling::Broken("the stored span ", SpanName{f.span}, " has the parent ", SpanName{f.context.parent},
+      return Ruling::Broken(node, " has a span ", SpanName{f.span}, " with the parent ", SpanName{f.context.parent},
                             ", but its call named ", SpanName{operation->parent});
     }
-    if (f.context.state == operation->state) return JudgeTrace(f.span, f.context.trace, *operation);
-    return Ruling::Broken("the stored span " + core::Text(SpanName{f.span}) + " has the tracestate \"" +
+    if (f.context.state == operation->state) return JudgeTrace(node, f.span, f.context.trace, *operation);
+    return Ruling::Broken(core::Text(node) + " has a span " + core::Text(SpanName{f.span}) + " with the tracestate \"" +
                           std::string(f.context.state) + "\", but its call brought \"" + operation->state + "\"");
   }
 
  private:
-  Ruling JudgeTrace(std::uint64_t span, const facts::TraceId& trace, Operation& operation) {
+  Ruling JudgeTrace(core::NodeId node, std::uint64_t span, const facts::TraceId& trace, Operation& operation) {
     if (operation.trace == facts::TraceId{}) {
       operation.trace = trace;
       if (!traces.TryEmplace(core::FingerprintOf(trace)).second)
-        return Ruling::Broken("two requests share the trace ", trace);
+        return Ruling::Broken(node, " has a second request in the trace ", trace);
     }
     if (trace == operation.trace) return Ruling::Fine();
-    return Ruling::Broken("the span ", SpanName{span}, " belongs to the trace ", operation.trace, ", but continues as ",
-                          trace);
+    return Ruling::Broken(node, " has the span ", SpanName{span}, " in the trace ", trace,
+                          ", but that span belongs to the trace ", operation.trace);
   }
 };
 

@@ -39,6 +39,11 @@ struct ConfiguredWaits {
   static Ruling On(core::NodeId node, const facts::WaitContinues& f) {
     if (f.until - kRounding <= f.most) return Ruling::Fine();
     const auto kind = static_cast<std::uint32_t>(f.kind);
+    if (f.kind == facts::WaitKind::kConnection && f.until == core::Duration::max()) {
+      return Ruling::Broken(
+          core::Texts(node, " fails to connect to a receiver that has been listening and reachable all along"),
+          ViolationKind(2 * kind + 1));
+    }
     const std::string how = f.until == core::Duration::max() ? "without a timer" : core::Text(f.until);
     return Ruling::Broken(
         core::Text(node) + " waits " + how + core::Texts(" ", kWaits.at(kind), ", but its settings allow ", f.most),

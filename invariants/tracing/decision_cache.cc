@@ -33,8 +33,8 @@ struct DecisionCache {
     const bool first = decided[node].Mark(trace);
     if (first && f.keep) kept[node].Mark(trace);
     if (!first && !CacheOf(kept[node].Has(trace)).MayHaveEvicted()) {
-      return Ruling::Broken(
-          core::Texts(node, " decided about ", TraceText(f.trace), " again, though its cache was never full"));
+      return Ruling::Broken(core::Texts(node, " decided about ", TraceText(f.trace),
+                                        " again, though its cache had room for every decision"));
     }
     ++CacheOf(f.keep).decisions;
     return CacheOf(f.keep).MayHaveEvicted() ? Ruling::Noted() : Ruling::Fine();

@@ -17,15 +17,15 @@ using Kind = facts::LossGround::Kind;
 
 std::string WhyUnmet(const facts::LossGround& ground) {
   constexpr std::array kUnmet{"block_on_overflow lets the caller wait",
-                              "no attempt to export had failed",
+                              "no attempt to export had just failed in that way",
                               "its retries have no time limit",
                               "no error was permanent",
-                              "nothing was invalid or above max_span_size",
-                              "no shutdown kept it from exporting",
-                              "its disk had room",
-                              "the member had not left the list",
+                              "no span that is invalid or above max_span_size explains that",
+                              "no shutdown forced it to do so",
+                              "its disk had room, or the queue is not persistent",
+                              "the member had been ready for longer than the resolver's interval",
                               "no setting or fault allows that",
-                              "its exporters and their standbys had taken the spans"};
+                              "no exporter had a failure to pass on"};
   switch (ground.kind) {
     case Kind::kQueueLevel:
       return core::Texts("the queue would have held only ", ground.seen, " of ", ground.needed - 1);

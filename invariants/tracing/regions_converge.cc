@@ -64,8 +64,8 @@ struct RegionsConverge {
         rulings.push_back(Ruling::Fine());
         continue;
       }
-      const std::string problem =
-          core::Texts(other, " and ", node, " end with different reports: ", theirs.count, " and ", replica.count);
+      const std::string problem = core::Texts(other, " and ", node, " end with different reports; they have merged ",
+                                              theirs.count, " and ", replica.count);
       rulings.push_back(merged_late > 0U ? JudgeSlow(settle, problem, theirs.count + replica.count, *merged_late)
                                          : JudgeWaiting(settle, "tiers", problem));
     }

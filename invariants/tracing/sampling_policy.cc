@@ -12,7 +12,7 @@ struct SamplingPolicy {
 
   static Ruling On(core::NodeId node, const facts::DecisionSeen& f) {
     if (f.keep == f.wanted) return Ruling::Fine();
-    return Ruling::Broken(node, f.keep ? " keeps" : " drops", " the trace ", f.trace, ", but its policies ",
+    return Ruling::Broken(node, f.keep ? " keeps" : " does not keep", " the trace ", f.trace, ", but its policies ",
                           f.wanted ? "keep" : "drop", " a trace with the ", f.spans, f.spans == 1 ? " span" : " spans",
                           " that it had");
   }

@@ -31,7 +31,7 @@ struct SpanCausality {
   }
   Ruling On(core::NodeId node, const facts::SpanAcknowledged&, const LogViews& logs) {
     if (!stored[node].Has(logs.ledger().span())) {
-      return Ruling::Broken(core::Text(node) + " acknowledged a span before it was committed and stored");
+      return Ruling::Broken(core::Text(node) + " acknowledged a span that is not in its store");
     }
     acknowledged.Mark(logs.ledger().span());
     return Ruling::Fine();

@@ -18,7 +18,7 @@ struct StoredOnce {
     if (fresh != f.repeat) return Ruling::Fine();
     if (!fresh)
       return Ruling::Broken(core::Texts(node, " stored the span ", f.content, " twice")).With({.span = f.content});
-    return Ruling::Broken(core::Texts(node, " dropped the span ", f.content, " as a repeat of a different span"))
+    return Ruling::Broken(core::Texts(node, " dropped the span ", f.content, " as a repeat, but stores no equal span"))
         .With({.span = f.content});
   }
   Ruling On(core::NodeId node, const facts::ReportMerged& f) {

@@ -36,7 +36,8 @@ Finding FindExcess(const History& history) {
     if (read.function != consistency::Function::kRead || read.outcome != Outcome::kOk) continue;
     const std::int64_t most = std::ranges::upper_bound(calls[read.key], read.returned) - calls[read.key].begin();
     const std::int64_t value = history.values.integer(read.result);
-    if (value < 0 || value > most)
+    if (value < 0) return Found(history, {&read}, Name(history, read) + ", but no add is negative");
+    if (value > most)
       return Found(history, {&read}, Words(Name(history, read), ", but the adds until then come to at most ", most));
   }
   return std::nullopt;

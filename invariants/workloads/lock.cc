@@ -43,7 +43,8 @@ Finding FindOverlap(const History& history, bool has_tokens) {
     }
     const auto own = std::ranges::find(earlier, operation.argument, &Operation::result);
     if (own == earlier.end())
-      return Found(history, {&operation}, Name(history, operation) + " succeeded, but nobody had acquired the lock so");
+      return Found(history, {&operation},
+                   Name(history, operation) + " succeeded, but no acquire had returned that value");
     const auto between = std::find_if(own, earlier.end(), [&](const Operation* other) {
       return Precedes(**own, *other) && Precedes(*other, operation);
     });

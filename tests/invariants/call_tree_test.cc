@@ -29,7 +29,7 @@ std::string ViolationBy(const F& fact) {
 TEST(CallTree, ACallCarriesTheWholeContextOfItsCaller) {
   EXPECT_EQ(ViolationBy(facts::CallMade{2, {kTrace, 2, 3, "b=1,a=1"}, "b=1"}), "");
   EXPECT_THAT(ViolationBy(facts::CallMade{2}), HasSubstr("without a valid traceparent"));
-  EXPECT_THAT(ViolationBy(facts::CallMade{2, {kOtherTrace, 2, 3, "a=1"}}), HasSubstr("but continues as"));
+  EXPECT_THAT(ViolationBy(facts::CallMade{2, {kOtherTrace, 2, 3, "a=1"}}), HasSubstr("but that span belongs to"));
   EXPECT_THAT(ViolationBy(facts::CallMade{2, {kTrace, 2, 1, "a=1"}}), HasSubstr("flags 1 instead of 3"));
   for (const char* state : {"b=1", "a=1,b=1", "b=1,a=1,c=1"})
     EXPECT_THAT(ViolationBy(facts::CallMade{2, {kTrace, 2, 3, state}, "b=1"}), HasSubstr("but passed on"));
@@ -37,13 +37,13 @@ TEST(CallTree, ACallCarriesTheWholeContextOfItsCaller) {
 
 TEST(CallTree, AStoredSpanHasTheContextOfItsCall) {
   EXPECT_EQ(ViolationBy(facts::SpanDecoded{{}, 2, {kTrace, 1, 0, "a=1"}}), "");
-  EXPECT_THAT(ViolationBy(facts::SpanDecoded{{}, 2, {kTrace, 0, 0, "a=1"}}), HasSubstr("has the parent none"));
+  EXPECT_THAT(ViolationBy(facts::SpanDecoded{{}, 2, {kTrace, 0, 0, "a=1"}}), HasSubstr("with the parent none"));
   EXPECT_THAT(ViolationBy(facts::SpanDecoded{{}, 2, {kTrace, 1}}), HasSubstr("but its call brought"));
 }
 
 TEST(CallTree, EachRequestHasItsOwnTraceAndEachOperationItsOwnSpan) {
   EXPECT_EQ(ViolationBy(facts::SpanDecoded{{}, 3, {kOtherTrace}}), "");
-  EXPECT_THAT(ViolationBy(facts::SpanDecoded{{}, 3, {kTrace}}), HasSubstr("two requests share"));
+  EXPECT_THAT(ViolationBy(facts::SpanDecoded{{}, 3, {kTrace}}), HasSubstr("a second request"));
   EXPECT_THAT(ViolationBy(facts::CallServed{2}), HasSubstr("to a second operation"));
   EXPECT_THAT(ViolationBy(facts::CallServed{}), HasSubstr("without starting a span"));
 }

@@ -384,7 +384,7 @@ TEST(SendingViewDelivery, AcceptsLateDeliveryIfAJoiningNodeHasTheUpdate) {
   });
 }
 TEST(SendingViewDelivery, RejectsLateDeliveryIfNoJoiningNodeHasTheUpdate) {
-  ExpectRejected("sending-view-delivery", "no member of that view has it", [](Story& story) {
+  ExpectRejected("sending-view-delivery", "no new member of that view has it", [](Story& story) {
     TellOfAWriterPutOut(story);
     InstallView(story, 0, 3, {0, 1, 4});
   });
@@ -565,7 +565,7 @@ TEST(AppliedInOrder, NothingIsAppliedTwice) {
 }
 // A node may announce that it applied an entry before it announces the commit, but that commit must cover the entry.
 TEST(AppliedInOrder, RejectsApplyingAnUncommittedEntry) {
-  ExpectRejected("applied-in-order", "n1 applied up to i3, committed up to i2", [](Story& story) {
+  ExpectRejected("applied-in-order", "n1 applied up to i3, but has committed only up to i2", [](Story& story) {
     story(1, facts::Committed{{1}, {1}});
     for (std::uint64_t index : {1, 2, 3}) story(1, Applied(index));
     story(1, facts::Committed{{2}, {1}});
@@ -573,7 +573,7 @@ TEST(AppliedInOrder, RejectsApplyingAnUncommittedEntry) {
 }
 
 TEST(CommitMonotone, RejectsSnapshotBeyondTheCommitIndex) {
-  ExpectRejected("commit-monotone", "took a snapshot of i3, committed up to i2", [](Story& story) {
+  ExpectRejected("commit-monotone", "took a snapshot of i3, but has committed only up to i2", [](Story& story) {
     story(1, facts::Committed{{2}, {1}});
     story(1, Taken(3));
   });
@@ -624,7 +624,7 @@ TEST(CommittedByMajority, NewMajoritySufficesAfterTheJointEntry) {
 }
 
 TEST(CommittedIsDurable, RejectsTruncatingACommittedEntry) {
-  ExpectRejected("committed-is-durable", "cut its log at i1, committed up to i1", [](Story& story) {
+  ExpectRejected("committed-is-durable", "cut its log at i1, although it had committed up to i1", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::Committed{{1}, {1}});
     story(1, facts::LogTruncated{{1}});
@@ -671,7 +671,7 @@ TEST(CommittedIsDurable, SnapshotCountsForCompactedEntries) {
 }
 
 TEST(CommittedPrefixes, ComparesAShorterPrefixThatIsCommittedLater) {
-  ExpectRejected("committed-prefixes", "the log that other nodes committed up to i1 differs", [](Story& story) {
+  ExpectRejected("committed-prefixes", "a different log was committed up to i1", [](Story& story) {
     for (std::uint64_t index : {1u, 2u}) story(1, Entry(index, 1, index));
     story(1, facts::Committed{{2}, {1}});
     story(2, Entry(1, 1, 9));
@@ -721,7 +721,7 @@ TEST(ContextCausality, StoredSpanMustKeepItsParent) {
 }
 
 TEST(CoreConvergence, RejectsLogThatDiffersFromTheCommittedEntries) {
-  ExpectRejected("core-convergence", "the log of n1 differs from the entries committed", [](Story& story) {
+  ExpectRejected("core-convergence", "the log of n1 lacks some of the entries committed", [](Story& story) {
     for (std::uint32_t node : {0u, 1u}) {
       story(node, Entry(1, 1, 7 + node));
       story(node, facts::Committed{{1}, {1}});
@@ -743,7 +743,7 @@ TEST(CoreConvergence, NonMemberNeedNotConverge) {
 }
 
 TEST(AcceptedEpoch, RecoveredCurrentEpochMustNotExceedTheAcceptedEpoch) {
-  ExpectRejected("accepted-epoch", "is t2, it has accepted t1", [](Story& story) {
+  ExpectRejected("accepted-epoch", "is t2, but it has accepted only t1", [](Story& story) {
     story(0, facts::EpochEntered{{2}});
     story(0, facts::CurrentEpochSet{{2}, NodeId{1}});
     story(0, facts::EpochEntered{{1}});
@@ -911,13 +911,13 @@ TEST(LogMatching, RejectsOverwritingAnEntryWithoutTruncation) {
   }
 }
 TEST(LogMatching, RejectsDifferentEntriesWithTheSameIndexAndEpoch) {
-  ExpectRejected("log-matching", "different logs", [](Story& story) {
+  ExpectRejected("log-matching", "differs from an earlier log", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(2, Entry(1, 1, 8));
   });
 }
 TEST(LogMatching, ComparesWithTheNodesOwnLogFromBeforeARestart) {
-  ExpectRejected("log-matching", "different logs", [](Story& story) {
+  ExpectRejected("log-matching", "differs from an earlier log", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::LogRecovered{});
     story(1, Entry(1, 1, 8));
@@ -939,13 +939,13 @@ TEST(MatchMonotone, RejectsDecreasingMatchIndex) {
 }
 
 TEST(MatchSoundness, FollowersLogMustReachTheMatchIndex) {
-  ExpectRejected("match-soundness", "its durable log ends at i0", [](Story& story) {
+  ExpectRejected("match-soundness", "follower's durable log ends at i0", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::MatchAdvanced{NodeId{2}, {1}, {1}, {2}});
   });
 }
 TEST(MatchSoundness, TheFollowersLogMustAgree) {
-  ExpectRejected("match-soundness", "its durable log differs", [](Story& story) {
+  ExpectRejected("match-soundness", "their durable logs differ", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(2, Entry(1, 1, 8));
     story(1, facts::MatchAdvanced{NodeId{2}, {1}, {1}, {2}});
@@ -1081,7 +1081,7 @@ TEST(OneLeaderFollowed, NonMemberNeedNotFollow) {
 }
 
 TEST(PrimaryIntegrity, PrimaryMustFirstDeliverEarlierTransactionsOfOtherNodes) {
-  ExpectRejected("primary-integrity", "n1 broadcast in t2 when it had delivered up to i1; i2 of t1", [](Story& story) {
+  ExpectRejected("primary-integrity", "up to i1, but some node delivers i2 of t1", [](Story& story) {
     story(0, facts::TransactionDelivered{{1}, 1, {1}, {}});
     story(0, facts::TransactionDelivered{{1}, 2, {2}, {}});
     story(1, facts::SnapshotRestored{{1}, {1}, {}});
@@ -1104,14 +1104,14 @@ TEST(SpanCausality, RejectsStoringASpanThatTheNodeNeverReceived) {
   });
 }
 TEST(SpanCausality, AnAcknowledgementComesFromANodeThatStoresTheSpan) {
-  ExpectRejected("span-causality", "n1 acknowledged a span before", [](Story& story) {
+  ExpectRejected("span-causality", "n1 acknowledged a span that is not", [](Story& story) {
     story(0, facts::SpanCarried{{1, 1}});
     story(0, Stored(1));
     story(1, facts::SpanAcknowledged{{1, 1}});
   });
 }
 TEST(SpanCausality, CrashClearsTheNodesStoredSpans) {
-  ExpectRejected("span-causality", "n0 acknowledged a span before", [](Story& story) {
+  ExpectRejected("span-causality", "n0 acknowledged a span that is not", [](Story& story) {
     story(0, facts::SpanCarried{{1, 1}});
     story(0, Stored(1));
     story(0, facts::Crashed{});
@@ -1221,13 +1221,13 @@ TEST(StateMachineSafety, RejectsDifferentCommandsAtOneIndex) {
   });
 }
 TEST(StateMachineSafety, RejectsDifferentEpochsAtOneIndex) {
-  ExpectRejected("state-machine-safety", "an entry of t1 at i1, n2 one of t2", [](Story& story) {
+  ExpectRejected("state-machine-safety", "an entry of t1 at i1, and n2 another one of t2", [](Story& story) {
     story(1, facts::EntryApplied{{1}, {1}, {7, 7}});
     story(2, facts::EntryApplied{{1}, {2}, {7, 7}});
   });
 }
 TEST(StateMachineSafety, RestartedNodeMustApplyTheSameEntries) {
-  ExpectRejected("state-machine-safety", "n1 one of t2", [](Story& story) {
+  ExpectRejected("state-machine-safety", "n1 another one of t2", [](Story& story) {
     story(1, facts::EntryApplied{{1}, {1}, {7, 7}});
     story(1, facts::Crashed{});
     story(1, facts::EntryApplied{{1}, {2}, {8, 8}});
@@ -1249,7 +1249,7 @@ constexpr NodeId kMember{0};
 constexpr auto kSuspect = facts::MemberStatus::kSuspect, kDead = facts::MemberStatus::kDead;
 
 TEST(SwimAccuracy, ASuspicionOfAnotherIncarnationDoesNotCount) {
-  ExpectRejected("swim-accuracy", "n0 is Dead in v1, and has not suspected it", [](Story& story) {
+  ExpectRejected("swim-accuracy", "n0 is Dead in v1, but does not suspect that", [](Story& story) {
     story(1, facts::ViewRecovered{3, {}});
     story(1, facts::MemberAccused{kMember, {0}});
     story(1, facts::MemberSeen{kMember, {0}, kSuspect, {}});
@@ -1257,7 +1257,7 @@ TEST(SwimAccuracy, ASuspicionOfAnotherIncarnationDoesNotCount) {
   });
 }
 TEST(SwimAccuracy, ASuspicionFromBeforeARestartDoesNotCount) {
-  ExpectRejected("swim-accuracy", "has not suspected it", [](Story& story) {
+  ExpectRejected("swim-accuracy", "does not suspect that", [](Story& story) {
     story(1, facts::MemberAccused{kMember, {0}});
     story(1, facts::MemberSeen{kMember, {0}, kSuspect, {}});
     story(1, facts::ViewRecovered{3, {}});
@@ -1265,7 +1265,7 @@ TEST(SwimAccuracy, ASuspicionFromBeforeARestartDoesNotCount) {
   });
 }
 TEST(SwimAccuracy, ARefutedSuspicionDoesNotCount) {
-  ExpectRejected("swim-accuracy", "has not suspected it", [](Story& story) {
+  ExpectRejected("swim-accuracy", "does not suspect that", [](Story& story) {
     story(1, facts::MemberAccused{kMember, {0}});
     story(1, facts::MemberSeen{kMember, {0}, kSuspect, {}});
     story(1, facts::MemberSeen{kMember, {1}, facts::MemberStatus::kAlive, {}});
@@ -1365,7 +1365,7 @@ TEST(SwimIncarnationOwned, LeavingAppliesToOnlyOneIncarnation) {
 }
 
 TEST(SwimProbesAnswered, OldProbeAnswersDoNotCount) {
-  ExpectRejected("swim-probes-answered", "n0, which is up, has answered nobody's probe lately", [](Story& story) {
+  ExpectRejected("swim-probes-answered", "n0 is up, but no node has lately got its answer", [](Story& story) {
     story(0, facts::InCore{});
     story(1, facts::InCore{});
     for (const std::uint32_t node : {0u, 1u}) story(1 - node, facts::MemberAnswered{NodeId{node}});

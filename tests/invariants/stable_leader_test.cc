@@ -37,9 +37,10 @@ TEST(StableLeader, NamesBothLeadersAtTheSecondReplacement) {
   cluster.Elect(1, 2);
   EXPECT_EQ(cluster.monitor->violation, "");
   cluster.Elect(3, 3, 1);
-  EXPECT_EQ(cluster.monitor->violation,
-            "n1 was elected in t3 although all nodes followed n0 in t2; n0 has lost its leadership twice without a "
-            "fault or a request");
+  EXPECT_EQ(
+      cluster.monitor->violation,
+      "n1 was elected in t3 although all healed nodes followed n0 in t2; n0 has lost its leadership twice without a "
+      "fault or a request");
 }
 
 TEST(StableLeader, AllowsEachNodeToStepDownOnce) {

@@ -97,7 +97,8 @@ class CallSupplier {
     if (!causes.empty() && !MayBeLinked(call)) SupplyCaused(call, causes);
   }
 
-  // A call needs no context if nothing would continue it, or if it is no part of any trace.
+  // A call that serves a traced request must carry a context. It is exempt if its receiver makes no spans or is a
+  // Collector.
   void SupplyBareCall(const WireCall& call, const std::vector<const WireCall*>& causes) {
     const bool is_traced = index_.IsTraced(call.from);
     const auto has_inner_context = [this](const WireCall* cause) {
@@ -150,7 +151,8 @@ class CallSupplier {
     TellCall(call, call.parent, is_first ? facts::WireContext{} : ContextOf(*first->second));
   }
 
-  // An operation that a call has named is the first span with that id.
+  // Each exported span is an operation with its own id. The first span with an id that a call has named is the
+  // operation of that call.
   void SupplySpans() {
     for (const WireSpan& span : log_.spans) {
       if (findings_.violated != nullptr) return;

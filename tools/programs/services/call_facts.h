@@ -22,7 +22,7 @@ struct CallFindings {
   sim::programs::TraceSubject subject{};  // of that violation
 };
 
-// It stops at the first violation.
+// Supplies the calls in order, and stops at the first violation.
 CallFindings SupplyCalls(const TraceIndex& index, const Circumstances& circumstances, const Audit& audit,
                          Supply supply);
 

@@ -26,9 +26,9 @@ struct Circumstances {
   // "shop" for all of its nodes, "backend" or "client".
   [[nodiscard]] std::string ProgramOf(std::uint32_t node) const;
   [[nodiscard]] bool IsClient(std::uint32_t node) const { return node > plan.nodes; }
-  // By the scenario, or as a check of health.
+  // Whether the scenario exempts the call, or it is a health check.
   [[nodiscard]] bool IsExempt(const sim::programs::WireCall& call) const;
-  // With all of its paths.
+  // Whether the scenario exempts all paths of the node.
   [[nodiscard]] bool IsExempt(std::uint32_t node) const;
 };
 

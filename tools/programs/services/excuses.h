@@ -23,7 +23,7 @@ class Excuses {
  public:
   Excuses(const WireLog& log, const Circumstances& circumstances);
 
-  // Of a span that the node's process of the time `alive` had in memory, and that may have ended at `since` or later.
+  // The fate of a span that ended at `since` or later, in the process that ran on the node at the time `alive`.
   [[nodiscard]] sim::programs::MissingSpan::Fate FateOf(std::uint32_t node, core::Duration alive,
                                                         core::Duration since) const;
   [[nodiscard]] bool HasLongOutage(std::uint32_t node, core::Duration from, core::Duration until) const;

@@ -18,7 +18,7 @@ constexpr core::Duration kSamplerTick = std::chrono::seconds(1);
 
 bool IsAccepted(const WireExport& sent) { return sent.answer == WireExport::Answer::kAccepted; }
 
-// Of the node that is furthest along the span's way. A retry may reach an earlier one again.
+// The export that the furthest node on the span's way has accepted. A later retry to an earlier node does not count.
 const WireExport* LastAccepted(const WireSpan& span, const WireLog& log) {
   const WireExport* last = nullptr;
   for (const std::uint32_t place : span.exports) {
@@ -167,7 +167,7 @@ void MissingSpanFinder::AddParent(std::uint32_t place, const Trace& trace, std::
   missing.push_back({child.trace, child.parent, Proof::kOrphan, place, child.origin, exported, mildest});
 }
 
-// Then any of its spans in the trace may not have ended yet.
+// Whether the node has an open call in the trace. If so, its spans there may not have ended yet.
 bool MissingSpanFinder::IsAtWork(std::uint32_t node, const Trace& trace) const {
   return std::ranges::any_of(trace.calls, [&](std::uint32_t place) {
     const WireCall& call = log_.calls[place];

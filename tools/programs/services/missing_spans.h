@@ -49,7 +49,7 @@ class MissingSpanFinder {
   std::map<const sim::programs::WireLife*, core::Duration> delivered_until_;
 };
 
-// Its call is the one that proves the span, if a call does.
+// The subject names a call only if that call proves the span.
 inline sim::programs::TraceSubject SubjectOf(const MissingSpan& span) {
   const bool is_by_call = span.proof == MissingSpan::Proof::kNamed || span.proof == MissingSpan::Proof::kServed;
   return {span.trace, span.id, is_by_call ? std::optional(span.witness) : std::nullopt, span.holder};

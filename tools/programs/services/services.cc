@@ -41,7 +41,7 @@ core::Duration LongestClockStep(const sim::Plan& plan) {
   return longest;
 }
 
-// From the end of the load.
+// How long spans may take to arrive after the load has ended.
 core::Duration TimeToDrain(const sim::Plan& plan, const Connections& connections) {
   const auto collectors = std::ranges::count_if(plan.programs->groups, [&](const sim::programs::GroupPlan& group) {
     return group.otlp_port != 0 || connections.collectors[group.first];
@@ -143,8 +143,6 @@ class ServicesWorkload final : public Workload {
     traces_->miscarried = subject;
     monitor.details.nodes = {core::NodeId{subject.node}};
     monitor.details.signature = "a wrong context in " + circumstances_.ProgramOf(subject.node);
-    const std::string node = core::Text(core::NodeId{subject.node});
-    if (!monitor.violation.starts_with(node + " ")) monitor.violation.insert(0, "in " + node + ", ");
     if (!subject.call) return;
     const WireCall& call = setup_.wire->log().calls[*subject.call];
     const std::string marker = MarkerText(call.marker);

@@ -207,7 +207,8 @@ class Auditor {
     return "no call could be checked: none had a sampled traceparent and a span in its receiver";
   }
 
-  // Without a context in any call, every trace is broken between the two, and no span shows it.
+  // Two traced services must pass a context in some call. Otherwise every trace breaks between them, and no span shows
+  // it.
   [[nodiscard]] std::string WhyPairIsUnjudged() const {
     for (const CallCounts& row : audit_.calls) {
       const bool lacks_context = row.without_context > 0 && row.without_context + row.exempt == row.calls;

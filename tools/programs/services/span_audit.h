@@ -15,7 +15,7 @@ struct Audit {
   std::vector<MissingSpan> missing;  // the earliest first
   std::vector<sim::programs::CallCounts> calls;
   std::uint64_t judged_calls = 0;
-  // Calls whose receiver began a new trace, each with the root span of that.
+  // Calls whose receiver began a new trace, each with the root span of that trace.
   std::vector<std::pair<std::uint32_t, std::uint32_t>> restarts;
   std::string doubt;  // why the run cannot hold; empty: it can
 };

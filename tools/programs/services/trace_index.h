@@ -33,7 +33,7 @@ class TraceIndex {
   [[nodiscard]] const std::map<facts::TraceId, Trace>& traces() const { return traces_; }
   [[nodiscard]] bool IsMember(std::uint32_t node) const { return node < members_; }
   [[nodiscard]] bool IsCollector(std::uint32_t node) const { return collectors_[node]; }
-  // It has made some span.
+  // Whether the node has made any span.
   [[nodiscard]] bool IsTraced(std::uint32_t node) const { return traced_[node]; }
 
   // These need a call with a context. The first gives the span that its receiver has made for it.

@@ -27,7 +27,7 @@ tracing::TraceContext ContextOfMarker(std::uint64_t marker) {
   return {{marker, marker}, {kOfClients | marker}, tracing::kSampled};
 }
 
-// Without a marker, it is a test for readiness.
+// A request without a marker is a test for readiness.
 std::string RequestText(const UrlPlan& url, std::uint64_t marker, bool has_context) {
   const std::string word = marker == 0 ? "ready" : MarkerText(marker);
   const auto marked = [&](const std::string& text) {

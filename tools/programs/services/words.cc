@@ -74,9 +74,14 @@ std::string SentenceOf(const sim::programs::MissingSpan& span, const WireLog& lo
   using Fate = sim::programs::MissingSpan::Fate;
   std::string text = WhatIsMissing(span, log);
   if (span.fate == Fate::kLostInShutdown) {
-    absl::StrAppend(&text, "; it stopped gracefully at ", Rounded(*LifeAt(log, span.holder, span.since)->ended));
+    // A missing parent may belong to another node, or to an earlier process.
+    const sim::programs::WireLife* const life = LifeAt(log, span.holder, span.since);
+    text += life != nullptr && life->ended ? "; it stopped gracefully at " + Rounded(*life->ended)
+                                           : "; a process that may have made the parent stopped gracefully";
   } else if (span.fate != Fate::kLost) {
-    absl::StrAppend(&text, "; the span was ", WordsOf(span.fate));
+    // The wire shows a kill, an outage or a partial success, but not which spans it took.
+    const bool is_inferred = span.fate == Fate::kKilled || span.fate == Fate::kOutage || span.fate == Fate::kRejected;
+    absl::StrAppend(&text, is_inferred ? "; the span may have been " : "; the span was ", WordsOf(span.fate));
   }
   const auto marked = std::ranges::find_if(
       log.calls, [&](const WireCall& call) { return call.trace == span.trace && !MarkerText(call.marker).empty(); });
