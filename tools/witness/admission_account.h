@@ -13,7 +13,7 @@
 
 namespace tools::witness {
 
-// The refusal that only a fault allows.
+// An injected fault justifies a refusal. A permanent refusal needs a permanent fault.
 inline LossGround GroundOfInjected(const collector::ExportRefused& refusal, const Step& step) {
   return LossGround::If(Ground::kSetting, step.injected && (step.injected->permanent || !refusal.permanent));
 }
@@ -60,7 +60,8 @@ class AdmissionAccount {
     return {Ground::kMemory, MostMemoryOf(level_.owed + accepted_), tier_->memory.container_limit};
   }
 
-  // A replica rejects a span again when it answers, so those of earlier exports count too.
+  // A collector may reject an invalid or oversized span of its latest export. A replica may also reject those of
+  // earlier exports, because it rejects them again when it answers.
   LossGround GroundOfRejection(const core::Fingerprint& content, const Step& step) {
     if (step.cause == Step::Cause::kExport && !std::exchange(has_read_export_, true)) {
       if (!tier_->replicates()) invalid_ = {};
@@ -72,8 +73,8 @@ class AdmissionAccount {
     return LossGround::If(Ground::kInvalidSpan, invalid_.Find(content) != nullptr);
   }
 
-  // A refusal of an export that was read passes on the error of an exporter. Accepted spans do not prove that it was
-  // read: they may belong to older work that was due in the same step.
+  // A refusal needs a ground at the export's arrival, or else it must pass on an exporter's error. The ground still
+  // counts if the step has accepted spans, since they may belong to older work.
   void EndStep(const Moment& moment) {
     const Step& step = moment.step;
     for (const auto& [to, refusal] : step.refusals) {

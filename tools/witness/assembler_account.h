@@ -14,7 +14,7 @@ class AssemblerAccount {
  public:
   AssemblerAccount(const tiers::AssembleConfig& config, TierTraces& tier) : config_(&config), tier_(&tier) {}
 
-  // Every wait begins again.
+  // A restart begins every wait again.
   void Restart() { unfetched_.clear(); }
 
   void Add(const facts::ProcessorChanged& f, const Moment& moment) {
@@ -37,7 +37,8 @@ class AssemblerAccount {
     last_ = f;
   }
 
-  // The decider's spans are known if it had as many as have reached the tier. A silent peer may hold a wanted one.
+  // Compares a decision with the policies, if the decider had all spans that have reached the tier. A trace with the
+  // verdict `unknown` must be kept instead, since a silent peer may hold a wanted span.
   void Decide(const facts::TraceDecided& f, const Moment& moment) {
     if (last_.verdict == facts::TraceVerdict::kUnknown)
       return moment.Tell(facts::DecisionSeen{f.trace, f.keep, true, last_.spans});
@@ -53,7 +54,8 @@ class AssemblerAccount {
       moment.Tell(facts::DecisionSeen{f.trace, f.keep, wanted == Truth::kYes, spans.spans});
   }
 
-  // An overdue trace may wait for the open round, and for the pause before the next.
+  // A trace must be fetched after `timeout`. It may also wait for the open round of fetches, and for the pause after
+  // that.
   void EndStep(const Moment& moment) {
     for (; !unfetched_.empty() && !moment.is_draining; unfetched_.pop_front()) {
       const Trace* const trace = traces_.Find(unfetched_.front().first);

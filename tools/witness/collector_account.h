@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "invariants/span_ledger.h"
+#include "protocols/core/check.h"
 #include "tools/witness/admission_account.h"
 #include "tools/witness/assembler_account.h"
 #include "tools/witness/head_sampler_oracle.h"
@@ -27,6 +28,7 @@ class CollectorAccount {
  public:
   // `traces` is null unless the tier samples or assembles.
   CollectorAccount(const tiers::Tier& tier, TierTraces* traces) : tier_(&tier), traces_(traces), admission_(tier) {
+    CHECK((traces != nullptr) == (tier.tail_sampling || tier.assemble));
     if (tier.assemble) assembler_.emplace(*tier.assemble, *traces);
   }
 
@@ -94,7 +96,7 @@ class CollectorAccount {
     return exporter + 1 < tier_->exporters.size() && tier_->exporters[exporter + 1].standby;
   }
 
-  // For a failure in a queue that callers enter. A rerouted request has no caller.
+  // Whether this failure in an exporter's first queue reaches a caller. A rerouted request has no caller.
   [[nodiscard]] bool FailsCaller(const facts::QueueChanged& f, const QueueAccount& queue) const {
     if (f.exporter >= tier_->exporters.size() || !StandbyAccount::CanFollow(tier_->exporters[f.exporter])) return false;
     return f.change == facts::QueueChanged::Change::kRejected || queue.CallersWait();
@@ -104,6 +106,7 @@ class CollectorAccount {
   [[nodiscard]] std::span<const QueueAccount> EntranceOf(std::uint32_t exporter) const {
     const std::size_t end = first_queues_[exporter + 1];
     const std::size_t begin = tier_->exporters[exporter].outer ? end - 1 : first_queues_[exporter];
+    CHECK(begin <= end && end <= queues_.size());
     return std::span(queues_).subspan(begin, end - begin);
   }
 
@@ -197,7 +200,8 @@ class CollectorAccount {
     sampler_->DropForSize(f);
   }
 
-  // A processor stands still while an exporter blocks it. A shutdown flushes or drops, which complete-drain judges.
+  // Reports the waits that outlast the step. A processor's waits are exempt while an exporter blocks it, and during a
+  // shutdown, which complete-drain judges.
   void AwaitWork(const Moment& moment) {
     for (QueueAccount& queue : queues_) queue.EndStep(moment);
     for (const StandbyAccount& standby : standbys_)
@@ -226,7 +230,8 @@ class CollectorAccount {
     if (spans > 0) moment.Tell(facts::DropSeen{reason, ground, spans, discarded.last});
   }
 
-  // atomic-decision ties a span that is sampled out to its decision, and justified-loss counts duplicates itself.
+  // A discarded span needs a ground. Duplicates and sampled-out spans are exempt: justified-loss and atomic-decision
+  // check those.
   void On(const facts::SpanDiscarded& f, const Moment& moment) {
     if (f.reason == DiscardReason::kDuplicate) return;
     if (f.reason == DiscardReason::kSampledOut && (traces_ != nullptr || f.content == head_sampled_)) return;

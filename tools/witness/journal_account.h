@@ -11,6 +11,7 @@
 #include <variant>
 
 #include "protocols/collector/tiers/messages.h"
+#include "protocols/core/check.h"
 #include "tools/witness/receiver_states.h"
 
 namespace tools::witness {
@@ -27,8 +28,9 @@ class JournalAccount {
     ++held_;
     Change(request, queue);
   }
-  // A full disk cannot record the deletion. It is due with that queue's next record.
+  // The deletion must be recorded in this step. On a full disk, it is due with that queue's next record.
   void Left(std::uint64_t request, std::size_t queue, const Moment& moment) {
+    CHECK(held_ > 0);
     --held_;
     moment.step.context->devices->DiskIsFull() ? undeleted_[queue].push_back(request) : Change(request, queue);
   }

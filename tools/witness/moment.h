@@ -34,7 +34,7 @@ struct Moment {
 
   [[nodiscard]] core::NodeId node() const { return step.context->self; }
   [[nodiscard]] core::Peer PeerAt(core::NodeId other) const { return step.context->devices->PeerAt(other); }
-  // A clock that stands while a timer is overdue. On it, a chain of timers takes the sum of their lengths.
+  // A clock that stops while a timer is overdue. On it, a chain of timers takes the sum of their lengths.
   [[nodiscard]] LocalTime punctual() const { return now - lateness; }
 
   template <class F>
@@ -48,7 +48,7 @@ struct Moment {
   void TellEnded(WaitKind kind, LocalTime since, Duration least) const {
     Tell(facts::WaitEnded{kind, now - since, least});
   }
-  // For a wait that outlasts this step. An overdue timer may yet end it.
+  // Reports a wait that outlasts this step, unless a timer is overdue and may yet end it.
   void TellWaiting(WaitKind kind, LocalTime since, Duration most) const {
     if (wakes > now) Tell(facts::WaitContinues{kind, wakes == kNever ? Duration::max() : wakes - since, most});
   }

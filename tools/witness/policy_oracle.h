@@ -15,6 +15,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_split.h"
+#include "protocols/core/check.h"
 #include "tools/witness/decoded_export.h"
 #include "tools/witness/receiver_states.h"
 
@@ -207,6 +208,7 @@ class PolicyOracle {
     const Truth fits = usage.most + cost.most <= room ? Truth::kYes : Truth::kUnknown;
     if (reached != Truth::kNo) usage.most = std::min(usage.most + cost.most, room);
     if (std::min(reached, fits) == Truth::kYes) usage.least += cost.least;
+    CHECK(usage.least <= usage.most);
     return fits;
   }
 

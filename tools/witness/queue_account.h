@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "protocols/core/check.h"
 #include "tools/witness/moment.h"
 #include "tools/witness/receiver_states.h"
 
@@ -28,7 +29,8 @@ class QueueAccount {
   [[nodiscard]] bool CallersWait() const { return !config_->enabled || config_->wait_for_result; }
   [[nodiscard]] bool HoldsCaller() const { return offered_ > 0 || (CallersWait() && !places_.empty()); }
 
-  // Whether this end of a request is all of its caller's result. A merged request has no deadline.
+  // Whether the end of this request alone decides its caller's result. That excludes a merged request, which has no
+  // deadline.
   [[nodiscard]] bool AnswersCaller(const facts::QueueChanged& f) const {
     return f.change == Change::kEnded && DeadlineOf(f) != kNever && !role_.member && !role_.is_outer;
   }
@@ -128,7 +130,7 @@ class QueueAccount {
   [[nodiscard]] std::uint32_t Consumers() const {
     return config_->enabled ? config_->num_consumers : tiers::kMostConsumers;
   }
-  // A queued request outlives its caller's deadline.
+  // The caller's deadline applies only if the caller waits. A queued request outlives it.
   [[nodiscard]] LocalTime DeadlineOf(const facts::QueueChanged& f) const { return CallersWait() ? f.deadline : kNever; }
   [[nodiscard]] Duration TimeoutOf(const Request& request) const {
     return std::min(request.since + config_->timeout, request.deadline) - request.since;
@@ -143,7 +145,8 @@ class QueueAccount {
     return config_->sizer == tiers::Sizer::kItems ? f.spans : f.bytes;
   }
 
-  // A damaged disk may bring back requests that had left, so a start may exceed the size.
+  // The level must stay within `queue_size`. A start is exempt, since a damaged disk may bring back requests that had
+  // left.
   void Enqueue(const facts::QueueChanged& f, const Moment& moment) {
     places_.emplace_hint(places_.end(), f.request, Place{SizeOf(f), f.spans, f.bytes});
     bytes_ += f.bytes;
@@ -160,6 +163,7 @@ class QueueAccount {
     if (place == places_.end()) return;  // it is a merged request
     place->second.spans -= std::min(place->second.spans, f.spans);
     if (place->second.spans > 0) return;
+    CHECK(level_ >= place->second.size && bytes_ >= place->second.bytes);
     level_ -= place->second.size;
     bytes_ -= place->second.bytes;
     places_.erase(place);

@@ -8,6 +8,7 @@
 #include <optional>
 
 #include "protocols/collector/tiers/topology.h"
+#include "protocols/core/check.h"
 #include "tools/witness/moment.h"
 
 namespace tools::witness {
@@ -41,8 +42,10 @@ class ReceiverStates {
     for (Member& member : members_) member.ready = moment.punctual();  // a failed lookup keeps the old list
   }
 
-  // A collector that shuts down no longer resolves.
+  // Reports how long the balancer's list has been wrong about a member. A collector that shuts down is exempt, since it
+  // no longer resolves.
   void TellRoute(std::uint32_t member, bool listed, const Moment& moment) const {
+    CHECK(config_->resolver && member < members_.size());
     if (moment.is_draining) return;
     const LocalTime agreed = listed ? members_[member].ready : members_[member].unready;
     moment.Tell(facts::RouteSeen{nodes_[member], listed, moment.punctual() - agreed, config_->resolver->interval});
@@ -74,7 +77,7 @@ class ReceiverStates {
     LocalTime first, last;
   };
   struct Member {
-    LocalTime ready, unready;  // when it last was, on the punctual clock
+    LocalTime ready, unready;  // the last time in each state, on the punctual clock
     std::uint32_t incarnation{};
     std::optional<Period> trouble{};  // in which a connection may have failed
   };

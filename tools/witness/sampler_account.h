@@ -8,6 +8,7 @@
 #include <cstdint>
 #include <optional>
 
+#include "protocols/core/check.h"
 #include "tools/witness/tier_traces.h"
 #include "tools/witness/trace_memory.h"
 
@@ -110,10 +111,12 @@ class SamplerAccount {
   }
   std::uint64_t& UsesOf(bool keep) { return uses_[keep ? 1 : 0]; }
 
-  // A hand-over fills the caches with a peer's decisions, which are not counted here.
+  // A sampler may reopen a decided trace only if its memory or cache had to forget it. Caches are exempt with
+  // `hand_over`, which fills them with a peer's decisions.
   TraceMemory::Trace& Open(const facts::TraceId& id, const Moment& moment) {
     if (memory_.Find(id) != nullptr) moment.Tell(facts::TraceReopened{id, memory_.size() - 1, config_->num_traces});
     Past* const past = past_.Find(core::FingerprintOf(id));
+    CHECK(past == nullptr || past->use <= UsesOf(past->keep));
     if (past != nullptr && past->use != 0 && !config_->hand_over)
       moment.Tell(facts::TraceReopened{id, UsesOf(past->keep) - std::exchange(past->use, 0), CacheSize(past->keep)});
     memory_.Remove(id);
@@ -138,7 +141,8 @@ class SamplerAccount {
     moment.TellEnded(WaitKind::kDecision, trace.since, LeastWait());
   }
 
-  // A later span may match a `drop` policy, so no span is kept at once while there is one.
+  // Evaluates the policies for the last span alone. With a `drop` policy, no trace is kept early, since a later span
+  // may match that policy.
   PolicyOracle::Result TakeIngested(const Moment& moment) {
     if (!ingested_) return {};
     PolicyOracle::Result result = tier_->oracle().Evaluate({ingested_->trace, ingested_->span, &limiters_, moment.now});

@@ -11,6 +11,7 @@
 
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/collector/traffic.h"
+#include "protocols/core/check.h"
 #include "protocols/core/queue.h"
 #include "tools/witness/moment.h"
 
@@ -64,6 +65,7 @@ class SdkAccount {
   }
 
   void Fail(Duration retry_after, const Moment& moment) {
+    CHECK(export_ && !export_->has_failed);
     export_->has_failed = true;
     export_->since = moment.now;
     export_->retry_after = retry_after;
@@ -132,7 +134,8 @@ class SdkAccount {
     if (role_.batches) moment.TellAmount(Amount::kBatch, export_->spans, config_->max_batch);
   }
 
-  // A timeout, a reset or a refused connection. A shutdown flushes without announcing a level.
+  // Follows a step that sends no export: it may be a timeout, a reset or a refused connection. The level tells which,
+  // except in a shutdown, which flushes without announcing one.
   void FollowSilently(const facts::ExporterLevel& level, const Moment& moment) {
     const bool tries = export_ ? level.retried : !held_.empty() && (level.waits || moment.is_draining);
     if (tries && AnyRefuses(moment)) {
@@ -162,7 +165,7 @@ class SdkAccount {
                        Within(std::max(current.interval * 3 / 2, current.retry_after), current));
   }
 
-  // A batch that a call's early report fills is cut at the next timer.
+  // A full batch must leave at once. If a call's early report has filled it, it may wait for the next timer.
   void AwaitBatch(const Moment& moment) const {
     if (held_.empty()) return;
     const bool is_full = held_.size() >= config_->max_batch && moment.step.cause != Step::Cause::kCall;

@@ -14,6 +14,7 @@
 #include "invariants/recent_map.h"
 #include "protocols/collector/calls.h"
 #include "protocols/collector/requests.h"
+#include "protocols/core/check.h"
 #include "tools/witness/headers.h"
 #include "tools/witness/moment.h"
 
@@ -100,6 +101,7 @@ class ServiceAccount {
   void Report(const facts::SpanEmitted& f, const Moment& moment) {
     MeantSpan* const span = spans_->Find(core::FingerprintOf(f.span));
     if (span == nullptr) return;
+    CHECK(span->reports <= span->reports_owed && span->reports_owed <= MeantSpan::kMostReports);
     if (span->reports == span->reports_owed)
       return moment.TellAmount(Amount::kSpanReports, span->reports + 1U, span->reports);
     span->contents.at(span->reports++) = f.content.high;

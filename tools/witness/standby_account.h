@@ -21,7 +21,7 @@ class StandbyAccount {
     keeps_requests_whole_ = !entrance.batch && (!primary.resolver || primary.outer);
   }
 
-  // Otherwise a queue's requests are not those of the exporter's callers.
+  // Whether the requests in the exporter's queues are those of its callers.
   static bool CanFollow(const tiers::ExporterConfig& exporter) {
     return !exporter.members_share_file && !(exporter.resolver && exporter.resolver->reroute);
   }
@@ -37,7 +37,8 @@ class StandbyAccount {
     if (f.failure && (f.change == Change::kRejected || callers_wait)) failed_ += f.spans;
   }
 
-  // While the primary holds a caller, other parts of a failed request may still be open.
+  // The standby must have got every failed span. That waits while the primary holds a caller, since other parts of a
+  // failed request may still be open.
   void EndStep(bool primary_holds_caller, const Moment& moment) const {
     const std::uint64_t most = keeps_requests_whole_ || failed_ == 0 ? failed_ : offered_;
     moment.TellAmount(Amount::kNeedlessFailovers, taken_ - std::min(taken_, most), 0);

@@ -97,7 +97,8 @@ class StoredSpans {
     const MeantSpan* const meant = meant_->Find(core::FingerprintOf(counted.id.value));
     if (meant == nullptr) return false;
     bool is_known = false;
-    // Reports differ, so if several share a fingerprint, all but one fail. A store would keep only one of them.
+    // The span must equal every report with its fingerprint. Reports differ, so two with one fingerprint fail here: a
+    // store would keep only one of them.
     for (std::uint32_t report = 0; report < meant->reports; ++report) {
       if (meant->contents.at(report) != counted.content.high) continue;
       is_known = true;

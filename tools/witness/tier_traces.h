@@ -63,7 +63,7 @@ class TierTraces {
     return read;
   }
 
-  // Null if the trace is forgotten, or some of its spans may be.
+  // All spans of the trace that have reached the tier. Null: the trace or some of its spans may be forgotten.
   const Gathered* AllOf(const facts::TraceId& id) {
     const Trace* const trace = traces_.Find(core::FingerprintOf(id));
     return trace != nullptr && spans_.older.empty() ? &trace->spans : nullptr;
@@ -79,7 +79,7 @@ class TierTraces {
     if (trace != nullptr && WantedWith(id, trace->spans) == Truth::kNo) trace->was_unwanted = true;
   }
 
-  // The traces that were dropped before the span arrived for which the policies want them.
+  // Counts the dropped traces that the policies want because of a span that arrived later.
   void CountEarlyDecisions(sim::TierCounts& counts) const {
     constexpr std::size_t kMostNamed = 100;
     counts.traces.decided_too_early += decided_too_early_.size();
@@ -95,7 +95,7 @@ class TierTraces {
   };
   struct Trace {
     Gathered spans;
-    bool was_unwanted{};  // when it was dropped
+    bool was_unwanted{};  // no policy wanted the trace when it was dropped
   };
 
   [[nodiscard]] Truth WantedWith(const facts::TraceId& id, const Gathered& spans) const {

@@ -1,10 +1,12 @@
 // TraceMemory: the traces in a processor that has room for `num_traces`. A new one pushes out the oldest.
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <utility>
 
 #include "protocols/collector/tiers/trace_map.h"
+#include "protocols/core/check.h"
 #include "protocols/core/queue.h"
 #include "tools/witness/policy_oracle.h"
 
@@ -33,13 +35,16 @@ class TraceMemory {
     if (size() >= capacity_ && size() > 0) PushOut();
     order_.emplace_hint(order_.end(), ++arrivals_, id);
     undecided_.push_back({id, arrivals_});
-    return traces_[{id.high, id.low}] = {arrivals_, now};
+    Trace& trace = traces_[{id.high, id.low}] = {arrivals_, now};
+    CHECK(order_.size() == size() && size() <= std::max<std::uint64_t>(capacity_, 1));
+    return trace;
   }
   void Remove(const facts::TraceId& id) {
     const Trace* const trace = Find(id);
     if (trace == nullptr) return;
     order_.erase(trace->arrival);
     traces_.erase(tracing::TraceId{id.high, id.low});
+    CHECK(order_.size() == size());
   }
 
   // The collector evicts a span of this trace.

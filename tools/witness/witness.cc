@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "protocols/collector/tiers/messages.h"
+#include "protocols/core/check.h"
 #include "tools/witness/collector_account.h"
 #include "tools/witness/sdk_account.h"
 #include "tools/witness/service_account.h"
@@ -27,7 +28,7 @@ class Timetable {
     LocalTime wakes = kNever;
     for (const LocalTime due : timers_) wakes = std::min(wakes, due);
     next_ = std::max(wakes, now);
-    // A process that is stopped is not to blame for its waits. One that calls itself drained abandons them.
+    // A stop at the deadline excuses all waits. A process that declares itself drained has no timer left to end them.
     if (step.Is(sim::Lifecycle::kStopAtDeadline)) wakes = now;
     if (step.Is(sim::Lifecycle::kStopDrained)) wakes = kNever;
     return {step, panel, now, wakes, lateness_, is_draining_};
@@ -81,6 +82,7 @@ class Witness::Accounts {
   void Judge(const Step& step, invariants::internal::Seats& panel) {
     if (core::Number(step.context->self) < backend_) return JudgeBackend({step, panel});
     const std::uint32_t place = core::Number(step.context->self) - backend_;
+    CHECK(place < timetables_.size());
     const Moment moment = timetables_[place].Enter(step, panel);
     if (place >= traffic_.tiers.nodes) return JudgeApplication(place - traffic_.tiers.nodes, moment);
     collectors_[place].Judge(moment);

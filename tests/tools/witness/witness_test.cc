@@ -159,7 +159,7 @@ TEST_F(Witness, JudgesTheExporterOfAnSdk) {
   EXPECT_THAT(Deviating(kLoss, "exporter { initial_backoff: '100ms' give_up: '<5|1>s' }", kDown),
               HasSubstr("(gave_up)"));
   EXPECT_THAT(Deviating(kLimits, "exporter { initial_backoff: '100ms' give_up: '<1|5>s' }", kDown),
-              HasSubstr("export that has ended"));
+              HasSubstr("export that allows no retry"));
 }
 
 TEST_F(Witness, JudgesASendingQueue) {
@@ -213,7 +213,7 @@ TEST_F(Witness, JudgesProcessorsAndTheReceiver) {
   EXPECT_THAT(InTier(kWaits, "groupbytrace { wait_duration: '<2|1>s' }"), HasSubstr("grouped trace, but had to wait"));
   EXPECT_THAT(InTier(kLoss, "groupbytrace { num_traces: <5|4> }"),
               HasSubstr("at most 4 newer traces were in memory, and num_traces is 5"));
-  EXPECT_THAT(InTier(kLimits, "groupbytrace { num_traces: <4|5> }"), HasSubstr("undecided traces is 5"));
+  EXPECT_THAT(InTier(kLimits, "groupbytrace { num_traces: <4|5> }"), HasSubstr("traces in memory is 5"));
   EXPECT_THAT(InTier(kLoss, "max_span_size: <1000|150>"), HasSubstr("(rejected)"));
   EXPECT_THAT(InTier(kLoss, "memory_limiter { limit_mib: <9|1> span_bytes: 20000 }", kDown),
               HasSubstr("refused an export, but its spans needed"));
