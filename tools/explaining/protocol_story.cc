@@ -130,7 +130,7 @@ class ProtocolReader : LineReader {
     const std::string text = absl::StrCat(Grouped(lost_records_), " of ", Count(records_, "written record"));
     Line& line = Add(Kind::kLoss, {losers_.begin(), losers_.end()}, "loses " + text);
     line.plural = "lose " + text;
-    if (!plan_.disk.sync) line.remark = "not synced: with cluster.disk.no_sync, nothing waits for the disk";
+    if (!plan_.disk.sync) line.remark = "not synced, since cluster.disk.no_sync is set";
     if (plan_.disk.write_back.count() > 0) line.remark = "not synced: cluster.disk.write_back turns fsync off";
     losers_.clear();
     lost_records_ = records_ = 0;

@@ -4,12 +4,15 @@
 #include <memory>
 #include <string>
 #include <variant>
+#include <vector>
 
+#include "invariants/span_ledger.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/tracing/span.h"
 #include "tools/binding/observer.h"
+#include "tools/experiments/names.h"
 #include "tools/explaining/protocol_story.h"
 
 namespace tools::story {
@@ -21,13 +24,20 @@ class SubjectFinder {
                              facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::SpanAccepted,
                              facts::SpanForwarded, facts::SpanFiled, facts::SpanDiscarded, facts::ReportMerged,
                              facts::TraceDecided, facts::TraceFinalized, facts::TraceRouted, facts::CallMade,
-                             facts::SpanDecoded, facts::DecisionSeen, facts::TraceReopened, facts::RefusalSeen>;
+                             facts::SpanDecoded, facts::DecisionSeen, facts::TraceReopened, facts::RefusalSeen,
+                             facts::CollectorStarted, facts::Crashed>;
 
   void On(core::NodeId node, const invariants::Breach& breach, core::TrueTime /*now*/) {
     breach_ = {invariants::Find(breach.invariant)->make(), std::string(breach.invariant), node, CurrentEvent()};
   }
+  void On(core::NodeId node, const facts::CollectorStarted& f, core::TrueTime /*now*/) { logs_.Observe(node, f); }
+  void On(core::NodeId node, const facts::Crashed& f, core::TrueTime /*now*/) {
+    logs_.Observe(node, f);
+    ++crashes_[node];
+  }
   template <class F>
   void On(core::NodeId node, const F& f, core::TrueTime /*now*/) {
+    if constexpr (core::AlternativeOf<F, invariants::LedgerFact>) logs_.Observe(node, f);
     Count(node, f);
     if (!breach_.monitor || breach_.monitor->HandlerOf(invariants::TagOf<F>()) == nullptr) return;
     if (breach_.node == node && breach_.event == CurrentEvent()) breaking_[breach_.invariant] = SubjectOf(f);
@@ -56,7 +66,7 @@ class SubjectFinder {
     if (violation.node)
       return Alone(First([&](const Emitted& span) { return span.node == violation.node && !span.is_released; }));
     if (const auto lost = limits_losses ? FirstLost() : std::nullopt) return lost;
-    return Alone(First([](const Emitted& span) { return !span.is_released || (!span.has_ended && !span.is_dropped); }));
+    return Alone(FirstStuck(NodesOf(violation)));
   }
 
   [[nodiscard]] std::optional<SpanSubject> FirstLost() const {
@@ -73,9 +83,10 @@ class SubjectFinder {
     facts::TraceId trace;
     std::uint64_t id = 0;
     core::NodeId node{};
-    bool is_released = false;  // by its application
-    bool is_dropped = false;   // a copy of it, by any node
-    bool has_ended = false;    // it was stored or sampled out
+    std::uint32_t crashes = 0;  // of its application, before the emission
+    bool is_released = false;   // by its application
+    bool is_dropped = false;    // a copy of it, by any node
+    bool has_ended = false;     // it was stored or sampled out
   };
   struct Breached {
     std::unique_ptr<invariants::Monitor> monitor;  // only to ask what it hears
@@ -106,6 +117,24 @@ class SubjectFinder {
     return nullptr;
   }
 
+  // The first span that one of these collectors still holds, or else that an application does. A crash ends that.
+  // Failing both, it is the first span whose fate is unknown.
+  [[nodiscard]] const Emitted* FirstStuck(const std::vector<core::NodeId>& collectors) const {
+    const auto is_stuck = [&](const invariants::SpanLedger::Copy& copy) {
+      return !copy.filed && std::ranges::count(collectors, copy.at) > 0;
+    };
+    for (const auto& [content, span] : logs_.ledger().spans) {
+      if (std::ranges::any_of(span.copies, is_stuck)) return spans_.Find(KeyOf(content));
+    }
+    const Emitted* const held =
+        First([this](const Emitted& span) { return !span.is_released && span.crashes == CrashesOf(span.node); });
+    return held != nullptr ? held : First([](const Emitted& span) { return !span.has_ended && !span.is_dropped; });
+  }
+  [[nodiscard]] std::uint32_t CrashesOf(core::NodeId node) const {
+    const auto known = crashes_.find(node);
+    return known == crashes_.end() ? 0 : known->second;
+  }
+
   // A fact that starts a span is judged against its parent, so the whole trace matters.
   template <class F>
   [[nodiscard]] std::optional<SpanSubject> SubjectOf(const F& f) const {
@@ -125,7 +154,7 @@ class SubjectFinder {
   template <class F>
   void Count(core::NodeId node, const F& f) {
     if constexpr (std::is_same_v<F, facts::SpanEmitted>) {
-      spans_.TryEmplace(KeyOf(f.content), {f.trace, f.span, node});
+      spans_.TryEmplace(KeyOf(f.content), {f.trace, f.span, node, CrashesOf(node)});
     } else if constexpr (requires { f.content; }) {
       if (Emitted* span = spans_.Find(KeyOf(f.content))) Change(f, *span);
     }
@@ -142,7 +171,9 @@ class SubjectFinder {
     (f.reason == facts::DiscardReason::kSampledOut ? span.has_ended : span.is_dropped) = true;
   }
 
-  core::FingerprintMap<Emitted> spans_;                         // in the order of their emission
+  core::FingerprintMap<Emitted> spans_;  // in the order of their emission
+  invariants::LogViews logs_;            // for the copies of spans in tiers
+  std::map<core::NodeId, std::uint32_t> crashes_;
   Breached breach_;                                             // until the fact that follows it
   std::map<std::string, std::optional<SpanSubject>> breaking_;  // by invariant
 };

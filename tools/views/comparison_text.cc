@@ -308,7 +308,7 @@ Field RecoveryTimeout(const Lapses& lapses) {
 
 void AddLapses(Rows& rows) {
   rows.Heading("outages: times in which no caller was served, although callers kept trying");
-  rows.Add("  protocol's own timeout",
+  rows.Add("  recovery timeout, as set",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
   rows.Add("  share of the fault phase", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
@@ -325,7 +325,7 @@ void AddCosts(Rows& rows) {
       return Field{"", costs.commits == 0 ? "-" : Tenths(costs.*cost * 10 / costs.commits), Tone::kPlain};
     });
   };
-  rows.Heading("commits, and what each one cost the cluster");
+  rows.Heading("commits, and their cost to the cluster");
   rows.Add("  commits", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.costs.commits), Tone::kPlain};
   });

@@ -40,7 +40,7 @@ void PrintTo(const Case& told, std::ostream* out) { *out << told.name; }
 Case LostOn(const std::string& protocol) {
   return {"lost_span_" + protocol,
           {"service-0 emits the span", "n0 receives the span from service-0", "n0 acknowledges the span", "n0 crashes",
-           "not synced: with cluster.disk.no_sync, nothing waits for the disk", "n0 restarts"}};
+           "not synced, since cluster.disk.no_sync is set", "n0 restarts"}};
 }
 
 class Story : public testing::TestWithParam<Case> {};
@@ -101,6 +101,18 @@ TEST(Stories, NoOutputHasTheNumberOfANamedNodeOrTheStructOfACollectorsFact) {
               HasSubstr("service-0 holds 1 span, and waits for an answer"));
 }
 
+TEST(Stories, OfAStuckTierFollowASpanThatItHoldsAndNotOneThatACrashLost) {
+  const Workspace here;
+  here.Write("stuck.txtpb", R"(traces { generated { services: 2 every: "500ms" } exporter { schedule_delay: "1s" }
+                                        tiers { name: "gateway" like: "collector" batch { timeout: "5s" }
+                                                exporters { latency: "8s" retry_on_failure { max_elapsed_time: "0s" } } } }
+                               faults { kind: "crash" at: "3s" lasts: "1s" targets: "tier:gateway" }
+                               run { duration: "10s" })");
+  EXPECT_THAT(here.Exits(1, "run stuck.txtpb"),
+              AllOf(HasSubstr("tiers-drain"), HasSubstr("gateway/0 still holds the span"),
+                    Not(HasSubstr("has lost the span"))));
+}
+
 TEST(Stories, AWaitingSpanSaysWhereAndForWhat) {
   const Workspace here;
   here.Write("down.txtpb", R"(traces { generated { services: 1 every: "100ms" } }
@@ -149,7 +161,8 @@ TEST(Stories, MembersThatShareAQueuesFileAreNotRefused) {
 TEST(Stories, AStepHasItsMessageAndItsEffects) {
   const Workspace here;
   EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("raft_votes")),
-              AllOf(ContainsRegex("n1 restarts  => [^\n]*voted_for: n1 -> -"), Not(HasSubstr("sends Vote"))));
+              AllOf(ContainsRegex("n1 restarts\n +the restart has changed [^\n]*voted_for: n1 -> -"),
+                    Not(HasSubstr("sends Vote"))));
   EXPECT_THAT(
       here.Exits(0, "explain --no-odds --format json " + Cause("raft_votes")),
       ContainsRegex("n1 hears from n0: RequestVote[^}]*}[^}]*voted_for: - -> n0; sends Vote.t1 granted. to n0"));
