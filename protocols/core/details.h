@@ -32,6 +32,12 @@ struct Details {
 
   std::vector<RequestId> requests{};  // whose results prove a violation of a workload
   Work work{};                        // kNone: more time would not change the ruling
+  std::vector<std::string> tests{};   // of a program, which failed; the first may have caused the others
+  std::string assertion{};            // the name of a program's assertion that failed
+
+  // Of a program's crash, which may come long before its violation.
+  std::vector<std::string> stack{};  // becomes sim::Violation::stack
+  std::uint64_t crash_event = 0;     // in which the process died; 0: none did
 };
 
 }  // namespace core

@@ -20,6 +20,8 @@ struct Capture {
   std::function<void(const std::string& node, const std::string& text)> log{};
   std::function<void(const std::string& node, const Machine&)> disk{};
   std::function<void(std::uint64_t events)> done{};
+  // Each process that fails in that event, just before its end.
+  std::function<void(const std::string& node, const FailingProcess&)> failure{};
 };
 
 // A file, folder, symbolic link, named pipe or socket.

@@ -6,6 +6,7 @@
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/types.h"
@@ -58,6 +59,15 @@ struct Exit {
   int signal = 0;  // 0: it exited with `code`
 };
 
+struct CoreFile;  // machine.h
+
+// A process that is about to die of a signal, or to exit with an error status. Both functions read its memory.
+struct FailingProcess {
+  Exit exit;
+  absl::FunctionRef<std::vector<std::string>()> stack;  // of the thread that ends it; see Cpu::Backtrace
+  absl::FunctionRef<CoreFile()> core;
+};
+
 // One end of a TCP connection.
 struct StreamEnd {
   std::uint64_t connection = 0;  // equal at both ends; 0: it is not established
@@ -93,6 +103,8 @@ class Hardware {
   virtual void Exited(Exit exit) = 0;
   // The first process of a task has ended by itself.
   virtual void TaskEnded(Exit /*exit*/) {}
+  // Not called for a task, or for a signal that asks a process to end, such as SIGTERM.
+  virtual void ProcessFails(const FailingProcess& /*process*/) {}
   // A process, which may be the command's own, has died of a signal that stands for a bug, such as SIGSEGV.
   virtual void ProcessCrashed(std::string_view /*executable*/, int /*signal*/) {}
   // `place` reads the thread's stack, which takes long. Its result depends on the build of faultline.

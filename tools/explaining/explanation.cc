@@ -77,6 +77,7 @@ class Explainer {
     if (!report.ok()) return report.status();
     if (absl::Status wanted = CheckViolated(*report); !wanted.ok()) return wanted;
     told_.report = *std::move(report);
+    if (tell_ != nullptr && explains_violation()) told_.event_to_debug = violation().details.crash_event;
     if (tell_ != nullptr && question_.is_about_spans()) {
       asked_ = story::SubjectOfQuestion(told_.report, question_);
       if (!asked_) return absl::NotFoundError("no call or export of this run has that span or trace");

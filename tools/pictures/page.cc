@@ -106,6 +106,8 @@ class RunDataWriter : DataWriter {
     Object("violation", [&] {
       out_.Text("rule", violation.monitor);
       out_.Text("sentence", violation.explanation);
+      if (!violation.stack.empty())
+        List("stack", violation.stack, [&](const std::string& frame) { out_.String(scenarios::Printable(frame)); });
       out_.Text("summary", run_.rule_summary);
       Number("event", violation.event);
       Number("lane", violation.node ? std::int64_t{core::Number(*violation.node)} : -1);

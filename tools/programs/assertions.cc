@@ -157,7 +157,8 @@ void AssertionReader::Count(const Assertion& assertion) {
     if (++count.held == 1 && assertion.kind.starts_with("always")) host_.Announce(facts::AssertionHeld{});
   } else if (++count.failed == 1 && assertion.kind != "sometimes") {
     host_.Log(acts::Other{assertion.FailureText()});
-    host_.Fail(facts::AssertionFailed{node_, assertion.FailureText()}, {.signature = assertion.Signature()});
+    host_.Fail(facts::AssertionFailed{node_, assertion.FailureText()},
+               {.signature = assertion.Signature(), .assertion = Excerpt(assertion.name, kLongestAssertionText)});
   }
 }
 

@@ -192,6 +192,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   if (!report.violation && !HasEarlierRules(cluster.setup.plan))
     cluster.operations.AddShortfalls(report.programs->evidence);
   cluster.workload.Finish(report);
+  if (report.violation && report.violation->stack.empty()) report.violation->stack = report.violation->details.stack;
 }
 
 absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {

@@ -19,6 +19,7 @@
 #include "sim/model/physics.h"
 #include "tools/programs/assertions.h"
 #include "tools/programs/console.h"
+#include "tools/programs/go_traceback.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
 #include "tools/programs/operation_log.h"
@@ -67,6 +68,13 @@ class Computer final : public Host {
     core::TrueTime time{};
   };
 
+  // Where and when a process has crashed.
+  struct CrashSite {
+    sim::programs::Exit exit{};
+    std::vector<std::string> stack{};
+    std::uint64_t event = 0;  // 0: none has
+  };
+
   // The state of the current process.
   struct Life {
     bool terminated = false;
@@ -79,6 +87,8 @@ class Computer final : public Host {
     std::optional<sim::Role> role{};
     core::TrueTime recovers_until{};
     SanitizerReports reports{};
+    GoTraceback traceback{};
+    CrashSite last_crash{};  // of any process of the command
   };
 
   // The starts since a process last outlived its probation.
@@ -158,6 +168,9 @@ class Computer final : public Host {
   // --- supervision.cc ---
   void Supervise(sim::programs::Exit exit);
   [[nodiscard]] Ending EndingOf(sim::programs::Exit exit) const;
+  // The status, and the crash that has led to this end of the command.
+  [[nodiscard]] core::Details DetailsOf(sim::programs::Exit exit) const;
+  bool LetBehaviourJudge(sim::programs::Exit exit);
   // Whether a process that dies of this signal has a bug, although SIGTERM or a fault of the disk justifies its end.
   [[nodiscard]] bool IsInexcusable(int signal) const;
   void ReportInexcusable(sim::programs::Exit exit);
@@ -172,6 +185,7 @@ class Computer final : public Host {
   std::string Describe(Failure failure);
   void ReviewProbation();
   void EndProbation(TellFact tell);
+  void ProcessFails(const sim::programs::FailingProcess& process) override;
   void ProcessCrashed(std::string_view executable, int signal) override;
   void ReviewCrashedProcess();
   // The earliest end of the run that gives this node's process time to fail.

@@ -86,6 +86,7 @@ void Computer::ObserveLine(const std::string& line) {
   Record([&] { return acts::Logs{line}; });
   behaviour_->OnLogged(line);
   ReadSanitizerReport(line);
+  life_.traceback.Read(line, now().time_since_epoch());
   if (!is_member()) return;
   if (!work_.plan.ready_line.empty() && sim::MatchesPattern(work_.plan.ready_line, line)) work_.has_logged_ready = true;
   Reach({.node = node_, .action = Action::kLogged, .text = line});

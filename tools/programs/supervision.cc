@@ -14,6 +14,7 @@
 #include "sim/engine.h"
 #include "sim/fault.h"
 #include "sim/pattern.h"
+#include "sim/programs/capture.h"
 #include "sim/time_bounds.h"
 #include "tools/programs/computer.h"
 
@@ -44,7 +45,7 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const bool on_probation = std::exchange(life_.on_probation, false);
   if (life_.terminated || !life_.excuse.empty()) ReportInexcusable(exit);
   if (life_.terminated) return NoteEnd("a shutdown");  // its window restarts it
-  if (behaviour_->JudgeExit(EndingOf(exit))) return;
+  if (LetBehaviourJudge(exit)) return;
   // A member that is removed may end itself.
   if (work_.expects_exit && exit.signal == 0 && !console_.HasPanicked(now().time_since_epoch())) {
     work_.holds = true;
@@ -58,6 +59,7 @@ void Computer::Supervise(sim::programs::Exit exit) {
   const bool gives_up = exit.signal == 0 && exit.code != 0 && !console_.HasPanicked(now().time_since_epoch());
   const std::string cut_off_by = gives_up ? FaultThatCutsOff() : "";
   const bool is_excused = !HasEarlierRules(plan) && !(life_.excuse.empty() && cut_off_by.empty());
+  core::Details details = DetailsOf(exit);
   if (!is_excused && (!ended_well || ServesClients(plan, node_))) crashed_process_.reset();
   if (ended_well && life_.excuse.empty() && !ServesClients(plan, node_)) return;
   step_->restart_after = life_.restart;
@@ -70,9 +72,8 @@ void Computer::Supervise(sim::programs::Exit exit) {
     restarts_.unsteady = true;
     return Log(acts::Other{"may have been cut off by " + cut_off_by + ", which justifies its exit"});
   }
-  Failure failure{exits + (ended_well ? " although clients need it" : ""),
-                  console_.LastLines(kQuotedLines),
-                  {.exit_status = StatusOf(exit)}};
+  Failure failure{exits + (ended_well ? " although clients need it" : ""), console_.LastLines(kQuotedLines),
+                  std::move(details)};
   if (on_probation) return FailProbation(std::move(failure));
   Announce(facts::LibraryFailed{Describe(std::move(failure))});
 }
@@ -83,6 +84,32 @@ Ending Computer::EndingOf(sim::programs::Exit exit) const {
     if (IsOwnFault(cluster_.setup.plan, fault.place)) ending.own_faults.insert(fault.window.fault);
   }
   return ending;
+}
+
+// A script passes on its child's status, and reports a signal as 128 plus its number. Any other status follows from a
+// crash only if that crash is still under review.
+core::Details Computer::DetailsOf(sim::programs::Exit exit) const {
+  constexpr int kSignalInShell = 128;
+  core::Details details = crashed_process_ ? crashed_process_->failure.details : core::Details{};
+  details.exit_status = StatusOf(exit);
+  const CrashSite& crash = life_.last_crash;
+  if (StatusOf(exit) == StatusOf(crash.exit) ||
+      (crash.exit.signal != 0 && exit.code == kSignalInShell + crash.exit.signal)) {
+    details.stack = crash.stack;
+    details.crash_event = crash.event;
+  }
+  return details;
+}
+
+bool Computer::LetBehaviourJudge(sim::programs::Exit exit) {
+  const std::size_t earlier = cluster_.failures.size();
+  const bool has_judged = behaviour_->JudgeExit(EndingOf(exit));
+  if (cluster_.failures.size() > earlier) {
+    core::Details details = DetailsOf(exit);
+    cluster_.failures.back().stack = std::move(details.stack);
+    cluster_.failures.back().crash_event = details.crash_event;
+  }
+  return has_judged;
 }
 
 // No program wants a bad address or a division by zero. But abort(3) is the usual way to refuse a bad disk. A trap
@@ -98,9 +125,9 @@ bool Computer::IsInexcusable(int signal) const {
 
 void Computer::ReportInexcusable(sim::programs::Exit exit) {
   if (is_client() || !IsInexcusable(exit.signal)) return;
-  crashed_process_.reset();
   const std::string when = life_.terminated ? " during a shutdown" : " after " + std::string(life_.excuse);
-  Failure failure{WordsOf(acts::Exits{exit}) + when, console_.LastLines(kQuotedLines), {.exit_status = StatusOf(exit)}};
+  Failure failure{WordsOf(acts::Exits{exit}) + when, console_.LastLines(kQuotedLines), DetailsOf(exit)};
+  crashed_process_.reset();
   Announce(facts::LibraryFailed{Describe(std::move(failure))});
 }
 
@@ -191,12 +218,28 @@ void Computer::ReviewProbation() {
   EndProbation([this](core::NodeId, const Fact& fact) { Announce(fact); });
 }
 
+// The verdict may come many events later, when the process's memory is gone.
+void Computer::ProcessFails(const sim::programs::FailingProcess& process) {
+  const std::uint64_t event = Here().when.event;
+  const sim::programs::Capture* const capture = cluster_.capture;
+  if (capture != nullptr && capture->failure && event == capture->last_event) capture->failure(Name(), process);
+  const bool has_signal = process.exit.signal != 0;
+  if (!has_signal && process.exit.code != GoTraceback::kExitStatus) return;
+  std::vector<std::string> stack = life_.traceback.Take(now().time_since_epoch());
+  if (stack.empty() && !has_signal) return;
+  if (stack.empty()) stack = process.stack();
+  for (std::string& frame : stack) frame = Excerpt(frame, kLongestRemark);
+  life_.last_crash = {process.exit, std::move(stack), event};
+}
+
 void Computer::ProcessCrashed(std::string_view executable, int signal) {
   if (step_ == nullptr || is_client() || crashed_process_) return;
   if (sim::programs::IsLoneTest(cluster_.setup.plan)) return;  // a test may expect the crash
   if ((life_.terminated || !life_.excuse.empty()) && !IsInexcusable(signal)) return;
   const std::string name = Excerpt(executable.substr(executable.rfind('/') + 1), kLongestName);
-  crashed_process_ = {{"has a process (" + name + ") that " + WordsOf(acts::Exits{{.signal = signal}})}, now()};
+  Failure failure{.what = "has a process (" + name + ") that " + WordsOf(acts::Exits{{.signal = signal}}),
+                  .details = {.stack = life_.last_crash.stack, .crash_event = life_.last_crash.event}};
+  crashed_process_ = {std::move(failure), now()};
 }
 
 void Computer::ReviewCrashedProcess() {

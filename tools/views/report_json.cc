@@ -6,6 +6,7 @@
 #include "scenarios/format/text.h"
 #include "sim/promise_counts.h"
 #include "tools/verdicts/verdict.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/monitor_json.h"
 #include "tools/views/programs_report.h"
@@ -145,12 +146,7 @@ void Write(const sim::Violation& violation, Writer& out) {
   out.Whole("time_ns", static_cast<std::uint64_t>(violation.time.count()));
   out.Text("node", violation.node ? "n" + std::to_string(core::Number(*violation.node)) : "");
   out.Text("explanation", violation.explanation);
-  if (!violation.stack.empty()) {
-    out.Key("stack");
-    out.BeginArray();
-    for (const std::string& function : violation.stack) out.String(scenarios::Printable(function));
-    out.EndArray();
-  }
+  WritePlaceOfCrash(violation, out);
   out.EndObject();
 }
 

@@ -106,6 +106,8 @@ class Cpu : public Memory {
   virtual bool StillSpins() = 0;
   // "Transfer (bank.cc:12) < main (bank.cc:30)"
   virtual std::string Whereabouts() = 0;
+  // A line for each function, from the innermost: "Transfer (bank.cc:12)".
+  virtual std::vector<std::string> Backtrace() = 0;
   virtual void Return(Result result) = 0;
   // The thread will make this call again.
   virtual void Repeat(std::uint64_t number) = 0;
@@ -126,8 +128,9 @@ class Cpu : public Memory {
   virtual void TrapProtection() = 0;
   // The first thread's stack may grow to this size.
   virtual void LimitStack(std::uint64_t bytes) = 0;
-  // Writes a core(5) file of the process, which has these threads by their simulated ids. False: see errno.
-  virtual bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) = 0;
+  // Writes a core(5) file of the process, which has these threads by their simulated ids. A debugger selects this
+  // thread, and shows the fatal signal unless it is 0. False: see errno.
+  virtual bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads, int signal) = 0;
 
   // Of `flags`, only CLONE_VM, CLONE_THREAD and CLONE_SETTLS count. The child's call returns 0.
   virtual std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) = 0;

@@ -4,6 +4,7 @@
 #include <sys/wait.h>
 
 #include "absl/strings/str_cat.h"
+#include "sim/programs/kernel/cores.h"
 #include "sim/programs/kernel/kernel.h"
 #include "sim/programs/kernel/signals.h"
 
@@ -72,7 +73,7 @@ Result CloneTask(Call& call, std::uint64_t flags, Address stack) {
 }
 
 Result ExitProcess(Call& call) {
-  EndProcess(call.process, W_EXITCODE(call.Int(0) & 255, 0));
+  EndProcessBy(call.thread, W_EXITCODE(call.Int(0) & 255, 0));
   return kNoResult;
 }
 
@@ -194,6 +195,17 @@ void EndProcess(Process& process, int status) {
       status == SIGSEGV || status == SIGBUS || status == SIGILL || status == SIGABRT || status == SIGFPE;
   if (is_bug && !process.is_of_task) kernel.context.hardware.ProcessCrashed(process.executable, status);
   ReportStatus(process, status);
+}
+
+void EndProcessBy(Thread& thread, int status) {
+  const bool is_asked = status == SIGKILL || status == SIGTERM || status == SIGINT || status == SIGHUP;
+  if (status != 0 && !is_asked && !thread.process.is_of_task) {
+    const Exit exit{WEXITSTATUS(status), WTERMSIG(status)};
+    const auto stack = [&] { return thread.cpu->Backtrace(); };
+    const auto core = [&] { return CoreFileOf(thread, exit.signal); };
+    thread.call.context.hardware.ProcessFails({exit, stack, core});
+  }
+  EndProcess(thread.process, status);
 }
 
 void ReportStatus(Process& child, int status) {

@@ -14,6 +14,8 @@ Thread& AddProcess(Kernel& kernel);
 void EndThread(Thread& thread);
 // `status` is as wait4 reports it.
 void EndProcess(Process& process, int status);
+// The same, if this thread is the cause. The hardware first sees a process that fails.
+void EndProcessBy(Thread& thread, int status);
 // Tells the parent that its child has ended, stopped or continued.
 void ReportStatus(Process& child, int status);
 

@@ -27,8 +27,19 @@ SignalSet SignalsIn(const std::vector<siginfo_t>& queue) {
   return set;
 }
 
-void TakeDefaultAction(Process& process, int signal) {
-  if ((SetOf(signal) & kStopByDefault) == 0) return EndProcess(process, signal);
+// A handler of crashes often ends with kill(2). Any thread may take that signal, but the sender is the cause.
+Thread& ThreadBehind(const siginfo_t& info, Thread& receiver) {
+  if (info.si_code != SI_USER || info.si_pid != receiver.process.id) return receiver;
+  for (Thread* thread : receiver.process.threads) {
+    if (thread->call.number == SYS_kill && thread->call.Int(1) == info.si_signo) return *thread;
+  }
+  return receiver;
+}
+
+void TakeDefaultAction(Thread& thread, const siginfo_t& info) {
+  Process& process = thread.process;
+  const int signal = info.si_signo;
+  if ((SetOf(signal) & kStopByDefault) == 0) return EndProcessBy(ThreadBehind(info, thread), signal);
   if (!std::exchange(process.stopped, true)) ReportStatus(process, W_STOPCODE(signal));
 }
 
@@ -44,7 +55,7 @@ void Generate(Thread& thread, std::vector<siginfo_t>& queue, const siginfo_t& in
   Process& process = thread.process;
   const int signal = info.si_signo;
   ++thread.call.context.changes;
-  if ((SetOf(signal) & kBlockable) == 0) return TakeDefaultAction(process, signal);
+  if ((SetOf(signal) & kBlockable) == 0) return TakeDefaultAction(thread, info);
   if (signal == SIGCONT && std::exchange(process.stopped, false)) Continue(process);
   // A blocked signal stays pending, since its action may change before it is unblocked (kernel/signal.c, sig_ignored).
   if (Ignores(process, signal) && (thread.mask & SetOf(signal)) == 0) return;
@@ -73,7 +84,7 @@ void RunHandler(Thread& thread, const siginfo_t& info) {
   try {
     thread.cpu->EnterHandler(entry);
   } catch (const Errno&) {
-    EndProcess(thread.process, SIGSEGV);  // the stack has no room for the frame
+    EndProcessBy(thread, SIGSEGV);  // the stack has no room for the frame
   }
 }
 
@@ -112,7 +123,7 @@ void SendSignal(Process& process, const siginfo_t& info) {
 
 void ForceSignal(Thread& thread, const siginfo_t& info) {
   const bool handles = thread.process.actions[info.si_signo].handler > kIgnoreAction;
-  if (!handles || (thread.mask & SetOf(info.si_signo)) != 0) return EndProcess(thread.process, info.si_signo);
+  if (!handles || (thread.mask & SetOf(info.si_signo)) != 0) return EndProcessBy(thread, info.si_signo);
   RunHandler(thread, info);
 }
 
@@ -149,7 +160,7 @@ void DeliverSignals(Thread& thread) {
   while (const std::optional<siginfo_t> info = TakeSignal(thread, ~thread.mask)) {
     if (Ignores(thread.process, info->si_signo)) continue;
     if (thread.process.actions[info->si_signo].handler == kDefaultAction) {
-      TakeDefaultAction(thread.process, info->si_signo);
+      TakeDefaultAction(thread, *info);
     } else {
       RunHandler(thread, *info);
     }

@@ -58,14 +58,15 @@ void CopyPages(Memory& memory, const Elf64_Phdr& segment, std::ofstream& file) {
 
 }  // namespace
 
-bool TracedThread::WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) {
+bool TracedThread::WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads, int signal) {
   constexpr std::uint64_t kLargestSegment = std::uint64_t{16} << 30;
   std::string notes;
   for (const auto& [id, cpu] : threads) {
     elf_prstatus status{};
     status.pr_pid = id;
+    status.pr_cursig = static_cast<decltype(status.pr_cursig)>(signal);
     std::memcpy(status.pr_reg, &static_cast<const TracedThread*>(cpu)->registers_, sizeof status.pr_reg);
-    notes += CoreNote(NT_PRSTATUS, RawBytes(status));
+    notes.insert(cpu == this ? 0 : notes.size(), CoreNote(NT_PRSTATUS, RawBytes(status)));
   }
   std::ifstream vector(absl::StrCat("/proc/", id_, "/auxv"));
   std::vector<Mapping> mappings = Mappings();

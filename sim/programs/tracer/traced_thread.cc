@@ -163,6 +163,8 @@ std::string TracedThread::Whereabouts() {
   return functions.empty() ? Place() : functions;
 }
 
+std::vector<std::string> TracedThread::Backtrace() { return ListStack(*this, registers_); }
+
 // The counter ticks once in each simulated nanosecond.
 bool TracedThread::EmulateTimeStampCounter() {
   const auto code = ptrace(PTRACE_PEEKTEXT, id_, registers_.rip, nullptr);

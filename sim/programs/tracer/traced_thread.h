@@ -60,6 +60,7 @@ class TracedThread final : public Cpu {
   void Advance(std::uint32_t steps) override;  // breakpoints.cc
   bool StillSpins() override;                  // spins.cc
   std::string Whereabouts() override;
+  std::vector<std::string> Backtrace() override;
   void Return(Result result) override { registers_.rax = static_cast<std::uint64_t>(result); }
   void Repeat(std::uint64_t number) override;
   [[nodiscard]] Address stack() const override { return registers_.rsp; }
@@ -74,7 +75,8 @@ class TracedThread final : public Cpu {
   void WatchGeneratedCode() override;  // processor.cc
   void TrapProtection() override;
   void LimitStack(std::uint64_t bytes) override;
-  bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads) override;  // core_file.cc
+  // core_file.cc
+  bool WriteCore(const std::string& path, const std::map<int, const Cpu*>& threads, int signal) override;
   std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) override;
 
  private:

@@ -118,7 +118,8 @@ class Panels {
     const told = run.chosen ? run.storyOf(event)
                             : run.linesOf(event).map((text) => ({text, tone: run.kind[event] === Kind.fault ? "fault" : ""}));
     const lines = told.map(({text, tone}) => element("span", {className: tone}, text));
-    if (run.violation?.event === event) lines.push(element("span", {className: "broken"}, `✕ ${run.violation.sentence}`));
+    if (run.violation?.event === event) lines.push(element("span", {className: "broken"}, `✕ ${run.violation.sentence}`),
+                                                   ...(run.violation.stack ?? []).map((frame) => element("span", {}, `in ${frame}`)));
     return element("li", {}, element("button", {onclick: () => this.select(run, event)}, element("b", {}, grouped(run.numberOf(event))),
                                      muted(seconds(run.time[event])), element("span", {className: "lines"}, lines)));
   }

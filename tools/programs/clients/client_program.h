@@ -43,7 +43,7 @@ class ClientProgram : public LineProgram {
 
   // Returns the next request that tests whether the servers are ready. It gets the id 0.
   virtual Request FirstRequest() = 0;
-  // That request has its result. Returns whether another one must succeed before the servers count as ready.
+  // Receives the result of such a request. Returns whether another one must succeed before the servers count as ready.
   virtual bool EndFirst(const Task& /*task*/, const Reply& /*reply*/) { return false; }
   // The task is about to be sent. Returns the workload's fields of its line, such as `"f":"read","key":3`.
   virtual std::string Begin(const Task& task) = 0;

@@ -42,7 +42,7 @@ class FinalReader {
   // The reads that a server has yet to serve.
   struct Unread {
     std::vector<std::uint64_t> keys{};  // the first is next
-    std::string trouble{};              // with the last read that did not count
+    std::string trouble{};              // the error of the last read that did not count
   };
   // A client.
   struct Reader {

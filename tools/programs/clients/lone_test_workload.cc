@@ -81,7 +81,10 @@ class LoneTest final : public Program {
       const std::string words =
           output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
       const std::string unnamed = ending.log.lines.empty() ? exits : exits + ": " + words;
-      Fail(what, exits, {.signature = name.empty() ? unnamed : "fails " + name, .exit_status = StatusOf(ending.exit)});
+      Fail(what, exits,
+           {.signature = name.empty() ? unnamed : "fails " + name,
+            .exit_status = StatusOf(ending.exit),
+            .tests = output_.failed.After(name)});
     } else if (const std::string doubt = DoubtAboutSuccess(); !doubt.empty()) {
       setup_.evidence.Failed(kTheLoneTest, doubt);
     } else {
@@ -145,7 +148,7 @@ class LoneTest final : public Program {
   void ReportSanitizer() {
     const std::string name = test_of_report_.value_or(output_.failed.first());
     Fail((name.empty() ? "" : "fails the test " + name + ": it ") + reports_.Text(), "prints a sanitizer's report",
-         {.signature = name.empty() ? reports_.Signature() : "fails " + name});
+         {.signature = name.empty() ? reports_.Signature() : "fails " + name, .tests = output_.failed.After(name)});
   }
 
   void ReportStuck(const std::string& verb, const std::string& detail) {
@@ -158,7 +161,7 @@ class LoneTest final : public Program {
     }
     const std::string test = output_.roll.Running(), what = verb + (test.empty() ? "" : " in the test " + test);
     host().Log(acts::Other{what});
-    Fail(what + detail + ": " + ActivitiesOf(threads), verb, {.signature = what});
+    Fail(what + detail + ": " + ActivitiesOf(threads), verb, {.signature = what, .tests = output_.failed.After(test)});
   }
 
   void Fail(const std::string& what, const std::string& briefly, core::Details details) {

@@ -74,7 +74,8 @@ class TestProgram final : public Program {
     }
     if (!ending.log.lines.empty()) what += "; its log ends with" + ending.log.Text(" | ");
     setup_.evidence.Failed(kTheTest, exits);
-    host().Fail(facts::AssertionFailed{"c0", what}, {.signature = "fails the test: " + failed_.Signature(ending.log)});
+    host().Fail(facts::AssertionFailed{"c0", what}, {.signature = "fails the test: " + failed_.Signature(ending.log),
+                                                     .tests = failed_.After(failed_.first())});
   }
 
   // No fault can have disturbed a test that has not sent a packet.

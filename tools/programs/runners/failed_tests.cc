@@ -133,6 +133,16 @@ void FailedTests::Read(std::string_view printed) {
   if (AlarmOf(plain) != Alarm::kNone || absl::StrContains(plain, "FAIL")) complaint_ = line;
 }
 
+std::vector<std::string> FailedTests::After(const std::string& culprit) const {
+  constexpr std::size_t kMostOthers = 100;
+  if (culprit.empty()) return {};
+  std::vector<std::string> tests{culprit};
+  for (const std::string& name : names_) {
+    if (name != culprit && tests.size() <= kMostOthers) tests.push_back(name);
+  }
+  return tests;
+}
+
 std::string FailedTests::Names() const {
   std::string list = absl::StrJoin(names_, ", ");
   if (list.size() <= kLongestListOfTests) return list;

@@ -9,6 +9,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "tools/programs/log_lines.h"
 
@@ -30,6 +31,8 @@ class FailedTests {
   [[nodiscard]] const std::set<std::string>& all() const { return names_; }
   // The one that was named first. Its failure may be the cause of the others.
   [[nodiscard]] const std::string& first() const { return first_; }
+  // That test, and then the first hundred others that failed. Empty if it has no name.
+  [[nodiscard]] std::vector<std::string> After(const std::string& culprit) const;
   // The names, or else the shape of the line that says why the test failed. `log` is the end of the output.
   [[nodiscard]] std::string Signature(const LogExcerpt& log) const;
 
