@@ -16,6 +16,7 @@
 #include "tools/experiments/names.h"
 #include "tools/explaining/brief_messages.h"
 #include "tools/explaining/folding.h"
+#include "tools/support/significance.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
@@ -37,12 +38,14 @@ std::string Arrow(std::uint64_t from, std::uint64_t to, const char* one, const c
 
 // Classifies a part by how often the violation occurs without it: never, less often, or as often.
 std::string_view AblationLabel(const Counterfactual& part, const Counterfactuals& ablation) {
-  constexpr std::uint32_t kFew = 3;  // with fewer violations, zero is often chance
   if (part.errors > 0 && part.without < ablation.with_all) return "unknown";
   if (part.without == 0 && part.is_avoidable) return "avoidable";
-  if (part.without == 0 && ablation.with_all < kFew) return "too rare to tell";
-  if (part.without == 0) return "necessary";
-  return part.without < ablation.with_all ? "contributing" : "irrelevant under most seeds";
+  if (part.without >= std::max(ablation.with_all, 1U)) return "irrelevant under most seeds";
+  // The file's own seed was chosen because it fails, so it is no evidence.
+  const Hits with{ablation.with_all - std::min(ablation.with_all, 1U), ablation.seeds - 1};
+  if (!IsSignificantlyHigher(with, {part.without, ablation.seeds}))
+    return part.without == 0 ? "too rare to tell" : "unknown";
+  return part.without == 0 ? "necessary" : "contributing";
 }
 
 bool TellsOfFault(const Step& step) { return std::ranges::any_of(step.entries, &sim::Entry::is_fault); }
@@ -460,6 +463,7 @@ std::string ExplanationJson(const Explanation& explanation) {
     out.Text("monitor", violation->monitor);
     out.Whole("event", violation->event);
     out.Text("explanation", violation->explanation);
+    WritePlaceOfCrash(*violation, out);
   }
   if (explanation.seen) {
     out.Key("counterexample");
