@@ -154,8 +154,10 @@ void MoveToOwnCheckout(faultline::scenarios::SeedFile& file, const std::string& 
   if (move) {
     // A checkout may have the name of a node's own folder, such as /data, which the commands then mean.
     const auto is_named = [&](const auto& loaded) { return loaded.path().starts_with(move->from + "/"); };
-    if (std::ranges::any_of(platform.files(), is_named) || move->from.rfind('/') > 0)
+    if (std::ranges::any_of(platform.files(), is_named) || move->from.rfind('/') > 0) {
       move->Apply(*file.mutable_scenario());
+      if (file.has_search()) move->Apply(*file.mutable_search()->mutable_scenario());
+    }
     // If this checkout has not built its programs, the run must fail, and must not take any others.
     move->Apply(platform);
   } else if (const auto found = checkouts::SearchForPrograms(platform, seed, root)) {

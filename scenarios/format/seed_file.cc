@@ -16,6 +16,7 @@
 #include "scenarios/format/seed_summary.h"
 #include "scenarios/format/set.h"
 #include "scenarios/format/stall_list.h"
+#include "scenarios/format/stored_search.h"
 #include "scenarios/format/transport.h"
 #include "scenarios/program_name.h"
 #include "scenarios/roots/replacement.h"
@@ -90,6 +91,8 @@ void Write(const Expected& from, faultline::scenarios::Expected& to) {
     to.set_explanation(from.explanation);
     to.set_signature(from.signature);
     for (const std::string& test : from.tests) to.add_tests(test);
+    for (const std::string& test : from.failed_tests) to.add_failed_tests(test);
+    to.set_assertion(from.assertion);
   }
   to.set_digest(from.digest);
   to.set_events(std::to_string(from.events));
@@ -193,6 +196,8 @@ class Reader {
     to.explanation = from.explanation();
     to.signature = from.signature();
     to.tests.assign(from.tests().begin(), from.tests().end());
+    to.failed_tests.assign(from.failed_tests().begin(), from.failed_tests().end());
+    to.assertion = from.assertion();
     Digest("expected.digest", from.digest(), to.digest);
     Value("expected.events", from.events(), core::ParseCount, to.events);
     for (int i = 0; i < from.ladder_size(); ++i) {
@@ -218,6 +223,25 @@ class Reader {
     }
     to.changes.assign(from.changes().begin(), from.changes().end());
     Value("expected.trail.changes_until", from.changes_until(), core::ParseCount, to.changes_until);
+  }
+
+  // Moves the exports' bytes.
+  void Read(google::protobuf::RepeatedPtrField<faultline::scenarios::Input>& from, const std::string& path,
+            std::vector<InputExport>& to) {
+    for (int i = 0; i < from.size(); ++i) {
+      InputExport& input = to.emplace_back();
+      Value(path + "[" + std::to_string(i) + "].at", from[i].at(), core::ParseDuration, input.at);
+      input.request = std::move(*from[i].mutable_request());
+    }
+  }
+
+  void Read(Search from, LoadedSearch& to) {
+    to.stored = from;
+    to.lacks_an_edit = from.lacks_an_edit();
+    Value("search.first_seed", from.first_seed(), core::ParseCount, to.first_seed);
+    Value("search.runs", from.runs(), core::ParseCount, to.runs);
+    if (to.runs == 0) Problem("search.runs", "want at least 1");
+    Read(*from.mutable_input(), "search.input", to.input);
   }
 
   template <class T, class Parse>
@@ -292,6 +316,8 @@ Expected ExpectedOf(const sim::Report& report) {
     expected.explanation = Printable(report.violation->explanation);
     expected.signature = Printable(report.violation->details.signature);
     expected.tests = sim::programs::ReportOf(report).tests.suspects;
+    for (const std::string& test : report.violation->details.tests) expected.failed_tests.push_back(Printable(test));
+    expected.assertion = Printable(report.violation->details.assertion);
   }
   for (const sim::Checkpoint& checkpoint : report.ladder) {
     expected.ladder.push_back({checkpoint.event, checkpoint.time, core::ToHex(checkpoint.digest)});
@@ -377,6 +403,7 @@ absl::Status ParseMessage(std::string_view text, const std::string& file, SeedFi
                                       " run SCENARIO --save FILE` writes one");
   }
   if (!format.ok()) return format;  // a newer format explains any unknown fields, so report it first
+  if (proto.has_search()) NoteEditOfScenario(proto);
   return parsed;
 }
 
@@ -411,7 +438,12 @@ absl::StatusOr<LoadedSeed> LoadPack(const std::string& path, const std::vector<s
   absl::Status status = ParseMessage(pack->seed_file, Printable(path), proto, where);
   for (const std::string& typed : replacements) status.Update(ReplaceInPack(typed, *pack, *proto.mutable_scenario()));
   if (!status.ok()) return status;
-  return ResolveWithResult(std::move(proto), std::move(where), Printable(path), pack);
+  absl::StatusOr<LoadedSeed> loaded = ResolveWithResult(std::move(proto), std::move(where), Printable(path), pack);
+  if (!loaded.ok() || !loaded->search) return loaded;
+  Pack unused = **opened;  // the search runs in `pack` too, but has its own copies of the scenario's files
+  for (const std::string& typed : replacements)
+    loaded->search->problem.Update(ReplaceInPack(typed, unused, *loaded->search->stored.mutable_scenario()));
+  return loaded;
 }
 
 absl::StatusOr<LoadedSeed> Resolve(SeedFile proto, Locations where, const std::string& file) {
@@ -482,11 +514,8 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
     reader.Read(proto.requests(), plan, plan.workload.sent.emplace());
     plan.workload.idle_in_gaps = proto.requests().idle_in_gaps();
   }
-  for (int i = 0; i < proto.input_size(); ++i) {
-    InputExport& input = loaded.input.emplace_back();
-    reader.Value("input[" + std::to_string(i) + "].at", proto.input(i).at(), core::ParseDuration, input.at);
-    input.request = std::move(*proto.mutable_input(i)->mutable_request());
-  }
+  if (!proto.input().empty()) reader.Read(*proto.mutable_input(), "input", loaded.input);
+  if (proto.has_search()) reader.Read(std::move(*proto.mutable_search()), loaded.search.emplace());
   if (!reader.status().ok()) return reader.status();
   return loaded;
 }
@@ -531,7 +560,11 @@ absl::StatusOr<LoadedSeed> LoadChangedSeedFile(const std::string& path, const st
     if (absl::Status done = Set(set, *file->mutable_scenario(), changed); !done.ok()) return done;
   }
   for (const auto& [field, option] : changed.where) where.where["scenario." + field] = option;
-  return ResolveWithResult(*std::move(file), std::move(where), Printable(path), nullptr);
+  absl::StatusOr<LoadedSeed> loaded = ResolveWithResult(*std::move(file), std::move(where), Printable(path), nullptr);
+  if (!loaded.ok() || !loaded->search) return loaded;
+  for (const std::string& set : sets)
+    loaded->search->problem.Update(Set(set, *loaded->search->stored.mutable_scenario(), changed));
+  return loaded;
 }
 
 }  // namespace scenarios

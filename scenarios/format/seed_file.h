@@ -8,6 +8,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -18,6 +19,7 @@
 
 namespace scenarios {
 
+using faultline::scenarios::Search;
 using faultline::scenarios::SeedFile;
 
 inline constexpr std::size_t kMostSeedFileBytes = std::size_t{256} << 20;
@@ -44,9 +46,20 @@ struct Expected {
   std::string digest;
   std::uint64_t events = 0;
   std::vector<Rung> ladder;
-  sim::Trail trail;                  // empty if the run was saved without a trail
-  std::string signature{};           // see core::Details
-  std::vector<std::string> tests{};  // see sim::programs::TestNames::suspects
+  sim::Trail trail;                         // empty if the run was saved without a trail
+  std::string signature{};                  // see core::Details
+  std::vector<std::string> tests{};         // see sim::programs::TestNames::suspects
+  std::vector<std::string> failed_tests{};  // these two as in core::Details
+  std::string assertion{};
+};
+
+// See stored_search.h.
+struct LoadedSearch {
+  Search stored;
+  std::uint64_t first_seed = 0, runs = 0;
+  std::vector<InputExport> input{};
+  bool lacks_an_edit = false;
+  absl::Status problem{};  // an option that changes the seed file does not fit its search
 };
 
 struct LoadedSeed {
@@ -59,6 +72,7 @@ struct LoadedSeed {
   std::string shrunk;  // describes the file before shrinking; empty if it was not shrunk
   faultline::scenarios::Platform platform{};
   faultline::scenarios::Rate rate{};  // no runs: it was not measured
+  std::optional<LoadedSearch> search{};
 };
 
 // The part of a report that a seed file keeps.

@@ -58,6 +58,7 @@ std::string SummaryOf(const faultline::scenarios::SeedFile& file) {
   for (const std::string& line : StallLines(file)) add("threads   ", line);
   add("load      ", SummaryOfLoad(file));
   if (file.rate().runs() > 0) add("rate      ", RateText(file.rate()));
+  if (file.has_search()) add("found     ", "in run " + file.search().runs() + " of the search at the end of this file");
   return text + "\n";
 }
 
