@@ -11,6 +11,7 @@
 #include "protocols/core/types.h"
 #include "tools/experiments/seeds.h"
 #include "tools/explaining/question.h"
+#include "tools/findings/replay_expect.h"
 #include "tools/support/shell_words.h"
 #include "tools/views/output_options.h"
 
@@ -57,8 +58,6 @@ struct CompareOptions {
   OutputOptions output;
   std::string view{};  // a page of the first seed's runs
 };
-
-enum class ReplayExpect { kRecorded, kHolds, kViolated };
 
 struct ReplayOptions {
   std::vector<std::string> paths;

@@ -16,6 +16,7 @@
 #include "scenarios/format/field_reader.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
+#include "scenarios/format/stored_search.h"
 #include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
 #include "sim/programs/plan.h"
@@ -30,6 +31,7 @@
 #include "tools/experiments/summary.h"
 #include "tools/explaining/explanation.h"
 #include "tools/explaining/fact_phrases.h"
+#include "tools/findings/repeated_search.h"
 #include "tools/histories/history_file.h"
 #include "tools/programs/maelstrom/operations.h"
 #include "tools/support/build_info.h"
@@ -372,8 +374,12 @@ void RunSession::WriteFiles() {
   if (!options_.save.empty()) {
     const absl::StatusOr<Experiment> drawn = ForSeed(experiment_, kept_->seed);
     const absl::Status saved =
-        !drawn.ok() ? drawn.status()
-                    : scenarios::SaveSeedFile(options_.save, drawn->scenario, *again, OwnInput(*drawn), Version());
+        !drawn.ok()
+            ? drawn.status()
+            : scenarios::SaveSeedFile(
+                  options_.save,
+                  scenarios::WithSearch(scenarios::SeedFileOf(drawn->scenario, *again, OwnInput(*drawn), Version()),
+                                        SearchOf(experiment_, seeds_.first, kept_->seed)));
     if (!saved.ok()) Worsen(PrintErrors(saved));
   }
   if (!options_.recording.empty()) WriteOne(options_.recording, absl::StrJoin(again->recording, "\n") + "\n");
@@ -443,9 +449,9 @@ void RunSession::PrintNextStep() {
     const std::string again = options_.save.empty()
                                   ? CommandLine(options_, SeedWords(kept_->seed) + " --save " + ShellQuoted(file))
                                   : Suggest("replay") + " " + ShellQuoted(options_.save);
-    const std::string debug = ways().has_handlers ? DebugLines(options_.save.empty() ? file : options_.save,
-                                                               EventToDebug(experiment_, *kept_))
-                                                  : "";
+    const std::string& saved = options_.save.empty() ? file : options_.save;
+    const std::string debug =
+        ways().has_handlers ? DebugLines(saved, EventToDebug(experiment_, *kept_)) : CoreLine(saved, *kept_->violation);
     return Print("replay        " + again + "\n" + debug + Hint());
   }
   if (settle_asked_for_ > core::Duration{} && settle_asked_for_ <= scenarios::FieldReader::kLongest) {

@@ -5,6 +5,7 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/seed_summary.h"
+#include "scenarios/format/stored_search.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/findings/packing.h"
@@ -61,8 +62,10 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
   const std::string output = options.output_file.empty() ? DefaultOutput(options.file) : options.output_file;
   if (const absl::Status writable = CheckOutputs({{"-o", output}}, {options.file}); !writable.ok())
     return PrintErrors(writable);
-  const absl::StatusOr<SeedFile> file = scenarios::ReadSeedFile(options.file);
+  absl::StatusOr<SeedFile> file = scenarios::ReadSeedFile(options.file);
   if (!file.ok()) return PrintErrors(file.status());
+  const scenarios::Search search = file->search();
+  file->clear_search();  // or each trial would copy it
   std::vector<std::string> inputs = ProgramPaths(file->platform());
   inputs.push_back(file->platform().pack());
   if (const absl::Status spared = CheckOutputs({{"-o", output}}, inputs); !spared.ok()) return PrintErrors(spared);
@@ -93,7 +96,8 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
       outcome->first.file = outcome->last.file = *file;
     }
   }
-  const absl::Status saved = recorded.ok() ? SaveShrunk(output, *recorded, options.output) : recorded.status();
+  const absl::Status saved =
+      recorded.ok() ? SaveShrunk(output, scenarios::WithSearch(*recorded, search), options.output) : recorded.status();
   if (!saved.ok()) return PrintErrors(saved);
   *outcome->last.file.mutable_rate() = recorded->rate();
   Counterfactuals ablation;

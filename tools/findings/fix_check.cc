@@ -7,13 +7,14 @@
 #include <vector>
 
 #include "absl/strings/match.h"
-#include "absl/strings/strip.h"
 #include "invariants/traits.h"
+#include "scenarios/format/text.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/findings/seed_batches.h"
+#include "tools/findings/stored_signature.h"
 #include "tools/programs/runners/awaited_tests.h"
 #include "tools/verdicts/verdict.h"
 
@@ -100,18 +101,16 @@ bool MayHideViolation(const sim::Plan& plan, const sim::Report& report) {
 }
 
 // The recorded failure is that of an assertion which this run never states, or of a test that it skips.
-bool OmitsFailedCheck(const sim::Report& report, const scenarios::Expected& recorded) {
+bool OmitsFailedCheck(const sim::Report& report, const Failure& recorded) {
   const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
-  absl::string_view signature = recorded.signature;
-  if (absl::ConsumePrefix(&signature, "fails its assertion \"")) {
-    return std::ranges::none_of(programs.assertions, [&](const auto& one) {
-      return absl::StartsWith(signature, one.first.second + '"') &&
+  if (!recorded.assertion.empty()) {
+    return !recorded.is_unreachable && std::ranges::none_of(programs.assertions, [&](const auto& one) {
+      return scenarios::Printable(one.first.second) == recorded.assertion &&
              (one.second.held > 0 || one.first.first != "always");
     });
   }
-  if (!absl::ConsumePrefix(&signature, "fails ")) return false;
-  const std::string test(signature);
-
+  if (recorded.tests.empty()) return false;
+  const std::string& test = recorded.tests.front();
   const std::array skips{"--- SKIP: " + test + " ", "[  SKIPPED ] " + test + " ", test + " SKIPPED",
                          test + " ... skipped"};
   return std::ranges::any_of(programs.nodes, [&](const sim::programs::NodeReport& node) {
@@ -127,13 +126,17 @@ struct Trial {
   bool misses_trigger = false;
   bool may_hide_violation = false;
   bool makes_failed_check = false;
+  bool is_new_failure = false;  // the file did not have it when it was saved
   sim::programs::TestNames tests{};
 };
 
 class Checker {
  public:
-  Checker(const Experiment& experiment, const scenarios::Expected& recorded, const RunBudget& budget)
-      : monitor_(recorded.monitor), recorded_(recorded), budget_(budget), forms_{Judging(experiment, monitor_)} {
+  Checker(const Experiment& experiment, const scenarios::LoadedSeed& seed, const RunBudget& budget)
+      : recorded_(RecordedFailureOf(seed.expected)),
+        rate_(seed.rate),
+        budget_(budget),
+        forms_{Judging(experiment, monitor_)} {
     for (const std::chrono::seconds more : kMoreStorm) forms_.push_back(Extended(forms_.front(), more));
   }
 
@@ -148,7 +151,7 @@ class Checker {
       if (trial.violation && is_extended) trial.violation->extended_storm = form.scenario.plan.storm;
       // The shrinker may have left too little time to settle for the other invariants.
       if (!is_extended && trial.violation && !trial.recurs &&
-          invariants::HasTraits(trial.violation->monitor, invariants::kOfHealedCore))
+          invariants::HasTraits(trial.violation->failure.invariant, invariants::kOfHealedCore))
         continue;
       if (!report.ok() || report->violation || !report->cut_short.empty() || trial.may_hide_violation) break;
       if (MissesPromise(form.scenario.plan, *report, monitor_) && !RefusesUnderFault(form, *report, trial)) {
@@ -208,12 +211,14 @@ class Checker {
       const std::string error(report.status().message());
       return {.cost = kEventsToBegin, .doubt = error.substr(0, error.find('\n'))};
     }
-    Trial trial{.cost = CostOf(*report), .recurs = Recurs(*report, monitor_), .doubt = WhyUntested(*report, monitor_)};
+    const std::optional<Failure> failure = FailureOf(*report);
+    Trial trial{
+        .cost = CostOf(*report), .recurs = RefutesFix(recorded_, failure), .doubt = WhyUntested(*report, monitor_)};
     trial.may_hide_violation = MayHideViolation(forms_.front().scenario.plan, *report);
     trial.makes_failed_check = !OmitsFailedCheck(*report, recorded_);
     if (!report->violation) trial.tests = sim::programs::ReportOf(*report).tests;
-    if (report->violation && (trial.recurs || report->known_gap.empty()))
-      trial.violation = {report->seed, report->violation->monitor};
+    if (failure && (trial.recurs || !failure->is_known_gap)) trial.violation = {report->seed, *failure};
+    trial.is_new_failure = trial.violation && !IsAmongOthers(rate_, *failure);
     return trial;
   }
 
@@ -226,8 +231,9 @@ class Checker {
     });
   }
 
-  const std::string monitor_;
-  const scenarios::Expected& recorded_;
+  const Failure recorded_;
+  const std::string& monitor_ = recorded_.invariant;
+  const Rate& rate_;
   const RunBudget& budget_;
   std::vector<Experiment> forms_;  // as saved, and then ever more extended
 };
@@ -238,8 +244,9 @@ class Checker {
 absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios::LoadedSeed& seed,
                                   const RunBudget& budget, const std::function<void(const FixCheck&)>& progress) {
   using Result = FixCheck::Result;
-  const fix_check::Checker checker(experiment, seed.expected, budget);
+  const fix_check::Checker checker(experiment, seed, budget);
   bool has_made_failed_check = false;
+  std::uint64_t new_failures = 0;
   programs::AwaitedTests awaited(seed.expected.tests);
   FixCheck check{.needed = RunsToRuleOut(ShareOf(seed.rate) / 2)};
   RunFollowingSeeds(
@@ -250,6 +257,7 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         awaited.Add(trial.tests);
         check.spent += trial.cost;
         check.violated += trial.violation ? 1 : 0;
+        new_failures += trial.is_new_failure ? 1 : 0;
         check.untriggered += trial.misses_trigger && trial.doubt.empty() ? 1 : 0;
         if (trial.recurs || !check.violation) check.violation = std::move(trial.violation);
         if (trial.recurs) {
@@ -283,7 +291,7 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
   }
   // A file without a rate may be a released one, which has always passed beside other bugs.
   if (check.result == Result::kFixed && seed.rate.runs() > 0 &&
-      check.violated * fix_check::kSeedsOfAnotherViolation >= check.seeds)
+      new_failures * fix_check::kSeedsOfAnotherViolation >= check.seeds)
     check.result = Result::kOtherViolations;
   if (check.result == Result::kFixed && seed.rate.runs() > 0) checker.TryDelays(seed.seed, check);
   if (check.result != Result::kRecurs) return check;

@@ -19,7 +19,7 @@ struct FixCheck {
   enum class Result : std::uint8_t { kFixed, kRecurs, kOutOfBudget, kUntested, kOtherViolations, kUnfinished };
   struct Sighting {
     std::uint64_t seed = 0;
-    std::string monitor;
+    Failure failure;
     std::optional<core::Duration> extended_storm{};  // set if the run had the extended form
     core::Duration delay{};                          // of the faults, the requests and the storm's end
   };

@@ -1,7 +1,6 @@
 #include "tools/findings/nearby_seeds.h"
 
 #include "tools/findings/recurrence.h"
-#include "tools/verdicts/verdict.h"
 
 namespace tools {
 
@@ -12,12 +11,18 @@ bool AreFewNearbySeeds(const Experiment& experiment, std::uint64_t runs, std::ui
 
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop) {
+  return NearbyFailingSeed(experiment, seed, {monitor}, stop);
+}
+
+std::optional<std::uint64_t> NearbyFailingSeed(const Experiment& experiment, std::uint64_t seed,
+                                               const Failure& recorded, const std::atomic<bool>* stop) {
   std::uint64_t events = 0;
   for (std::uint64_t i = 1; AreFewNearbySeeds(experiment, i - 1, events) && !(stop != nullptr && *stop); ++i) {
     const absl::StatusOr<sim::Report> report =
-        Run(experiment, {.seed = seed + i, .stop = stop, .extras = {.seeks_causes = false}});
+        Run(experiment,
+            {.seed = seed + i, .stop = const_cast<std::atomic<bool>*>(stop), .extras = {.seeks_causes = false}});
     if (!report.ok()) return std::nullopt;
-    if (Violates(*report, monitor)) return seed + i;
+    if (IsRecorded(recorded, FailureOf(*report))) return seed + i;
     events += CostOf(*report);
   }
   return std::nullopt;

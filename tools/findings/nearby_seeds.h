@@ -10,6 +10,7 @@
 #include <string>
 
 #include "tools/experiments/experiment.h"
+#include "tools/findings/failure.h"
 
 namespace tools {
 
@@ -19,6 +20,10 @@ bool AreFewNearbySeeds(const Experiment& experiment, std::uint64_t runs, std::ui
 // The first seed after `seed` that violates the invariant, among those that are cheap to try.
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop);
+
+// Likewise for the recorded failure (IsRecorded).
+std::optional<std::uint64_t> NearbyFailingSeed(const Experiment& experiment, std::uint64_t seed,
+                                               const Failure& recorded, const std::atomic<bool>* stop);
 
 // Released names.
 inline std::optional<std::uint64_t> SeedElsewhere(const Experiment& experiment, std::uint64_t seed,

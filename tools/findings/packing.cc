@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/platform.h"
+#include "scenarios/format/stored_search.h"
 #include "scenarios/roots/image.h"
 #include "sim/programs/report.h"
 #include "tools/experiments/difference.h"
@@ -69,6 +70,7 @@ absl::StatusOr<scenarios::Pack> PackRun(const scenarios::LoadedSeed& seed, const
   *here->file.mutable_platform() = packed->file.platform();
   here->file.set_shrunk(seed.shrunk);
   if (seed.rate.runs() > 0) *here->file.mutable_rate() = seed.rate;
+  if (seed.search) here->file = scenarios::WithSearch(std::move(here->file), seed.search->stored);
   pack->path = path;
   pack->seed_file = scenarios::PrintSeedFile(here->file);
   if (absl::Status written = scenarios::WritePack(*pack); !written.ok()) return written;

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <system_error>
 
-#include "invariants/traits.h"
 #include "protocols/core/check.h"
 #include "sim/node_crash.h"
 #include "sim/programs/report.h"
@@ -49,15 +48,6 @@ std::uint64_t ShareRuledOutBy(std::uint64_t runs) {
   return ruled_out;
 }
 
-bool Recurs(const sim::Report& report, const std::string& monitor) {
-  const auto judges_reads = [](const std::string& name) {
-    return invariants::HasTraits(name, invariants::kOfReadValues);
-  };
-  if (!report.violation) return false;
-  return report.violation->monitor == monitor ||
-         (report.known_gap.empty() && judges_reads(monitor) && judges_reads(report.violation->monitor));
-}
-
 std::uint64_t CostOf(const sim::Report& report) {
   if (!report.programs) return kEventsToBegin + report.events + sim::ExtraCostOf(report);
   const std::uint64_t loading = CostOfLoading(*report.programs);
@@ -69,9 +59,13 @@ std::uint64_t CostOf(const sim::Report& report) {
   return cost;
 }
 
-Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const std::string& monitor,
-                 const RunBudget& budget) {
+bool IsAmongOthers(const Rate& rate, const Failure& failure) {
+  return std::ranges::count(rate.others(), failure.Name()) > 0;
+}
+
+Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget) {
   constexpr std::uint32_t kUsualRuns = 100, kMostRuns = 1'000, kEnoughViolated = 10;
+  constexpr int kMostOthers = 16;
   Rate rate;
   std::uint64_t spent = 0, cost = kCostOfMachines;
   RunFollowingSeeds(
@@ -80,7 +74,12 @@ Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const std::st
         if (report.ok()) cost = CostOf(*report);  // an error costs as much as the run before it
         spent += cost;
         rate.set_runs(rate.runs() + 1);
-        if (report.ok() && Recurs(*report, monitor)) rate.set_violated(rate.violated() + 1);
+        const std::optional<Failure> failure = report.ok() ? FailureOf(*report) : std::nullopt;
+        if (RefutesFix(recorded, failure)) {
+          rate.set_violated(rate.violated() + 1);
+        } else if (failure && !IsAmongOthers(rate, *failure) && rate.others_size() < kMostOthers) {
+          rate.add_others(failure->Name());
+        }
         return spent < budget.events && rate.runs() < (rate.violated() < kEnoughViolated ? kMostRuns : kUsualRuns);
       });
   return rate;

@@ -7,9 +7,9 @@
 
 #include <atomic>
 #include <cstdint>
-#include <string>
 
 #include "tools/experiments/experiment.h"
+#include "tools/findings/failure.h"
 
 namespace tools {
 
@@ -27,9 +27,6 @@ std::uint64_t RunsToRuleOut(std::uint64_t share);
 // The inverse: the least share that so many clean runs rule out.
 std::uint64_t ShareRuledOutBy(std::uint64_t runs);
 
-// Whether the run violates this invariant, or another one that reports the same wrong read.
-bool Recurs(const sim::Report& report, const std::string& monitor);
-
 // The budgets of `shrink` and `replay` are in events. This adds the cost of starting, and of the calls of programs.
 inline constexpr std::uint64_t kEventsToBegin = 350;
 std::uint64_t CostOf(const sim::Report& report);
@@ -40,7 +37,10 @@ struct RunBudget {
   const std::atomic<bool>* stop = nullptr;
 };
 
+// Whether the file had this other failure already when its rate was measured.
+bool IsAmongOthers(const Rate& rate, const Failure& failure);
+
 // Runs the 100 seeds after `seed`, or up to 1,000 for a rare violation.
-Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const std::string& monitor, const RunBudget& budget);
+Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget);
 
 }  // namespace tools

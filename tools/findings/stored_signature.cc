@@ -1,8 +1,11 @@
 #include "tools/findings/stored_signature.h"
 
+#include <algorithm>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
+#include "absl/strings/strip.h"
 #include "sim/node_crash.h"
 #include "sim/pattern.h"
 #include "tools/programs/log_lines.h"
@@ -40,6 +43,34 @@ std::string StoredSignatureOf(const faultline::scenarios::Expected& expected) {
   }
   const std::size_t log = text.find(kBeforeLog);
   return log == std::string::npos ? "" : SignatureOfStoredLog(text.substr(log + kBeforeLog.size()));
+}
+
+Failure RecordedFailureOf(const faultline::scenarios::Expected& expected) {
+  Failure failure{expected.monitor(),
+                  StoredSignatureOf(expected),
+                  {expected.failed_tests().begin(), expected.failed_tests().end()},
+                  expected.assertion()};
+  failure.is_unreachable = failure.signature.starts_with("reaches the unreachable");
+  if (failure.invariant != "assertions" || !failure.tests.empty() || !failure.assertion.empty()) return failure;
+  absl::string_view rest = failure.signature;
+  if (absl::ConsumePrefix(&rest, "fails its assertion \"") ||
+      absl::ConsumePrefix(&rest, "reaches the unreachable \"")) {
+    failure.assertion = std::string(rest.substr(0, std::min(rest.rfind("\" in "), rest.rfind('"'))));
+  } else if (absl::ConsumePrefix(&rest, "fails ") && !absl::StartsWith(rest, "the test: ") &&
+             !absl::StartsWith(rest, "its test: ")) {
+    failure.tests.emplace_back(rest);
+  }
+  return failure;
+}
+
+Failure RecordedFailureOf(const scenarios::Expected& expected) {
+  faultline::scenarios::Expected stored;
+  stored.set_monitor(expected.monitor);
+  stored.set_explanation(expected.explanation);
+  stored.set_signature(expected.signature);
+  stored.mutable_failed_tests()->Add(expected.failed_tests.begin(), expected.failed_tests.end());
+  stored.set_assertion(expected.assertion);
+  return RecordedFailureOf(stored);
 }
 
 }  // namespace tools

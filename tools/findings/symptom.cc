@@ -5,7 +5,6 @@
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/programs.h"
 #include "sim/fault.h"
-#include "tools/findings/signature.h"
 #include "tools/findings/stored_signature.h"
 
 namespace tools {
@@ -27,13 +26,14 @@ const char* HarshestFault(const scenarios::SeedFile& file) {
 
 std::string SymptomOf(const scenarios::SeedFile& file) {
   const auto& cluster = file.scenario().cluster();
-  const std::string &monitor = file.expected().monitor(), signature = StoredSignatureOf(file.expected());
+  const Failure failure = RecordedFailureOf(file.expected());
+  const std::string& signature = failure.signature;
   if (!scenarios::HasPrograms(file.scenario()))
     return signature.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", signature);
   const std::string program = scenarios::NameOfProgram(cluster.programs(0)) +
                               (file.scenario().run().first_start() ? " in its first start" : "");
-  if (!signature.empty()) return absl::StrCat(program, ": ", monitor, ": ", signature);
-  return absl::StrCat(program, ": ", JudgesReads(monitor) ? "wrong read" : monitor,
+  if (!signature.empty()) return absl::StrCat(program, ": ", failure.Name());
+  return absl::StrCat(program, ": ", failure.IsWrongRead() ? "wrong read" : failure.invariant,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));
 }
 

@@ -9,11 +9,14 @@
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/seed_summary.h"
+#include "scenarios/format/stored_search.h"
 #include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/node_crash.h"
 #include "tools/experiments/in_order.h"
+#include "tools/experiments/names.h"
 #include "tools/experiments/repeat.h"
+#include "tools/findings/repeated_search.h"
 #include "tools/findings/symptom.h"
 #include "tools/shrinking/finding.h"
 #include "tools/support/interrupt.h"
@@ -140,6 +143,10 @@ class Piece {
     return scenarios::SeedFileOf(drawn->scenario, report, OwnInput(*drawn), version_);
   }
 
+  [[nodiscard]] scenarios::SeedFile WithItsSearch(std::uint64_t run, const scenarios::SeedFile& file) const {
+    return scenarios::WithSearch(file, SearchOf(plan_.TargetOf(run).experiment, plan_.first_seed, plan_.SeedOf(run)));
+  }
+
   // Such a violation is only counted.
   [[nodiscard]] bool HasKnownSymptom(const FuzzTarget& target, const sim::Report& report) const {
     if (!report.violation || report.as_expected) return false;
@@ -191,7 +198,7 @@ class Piece {
     const absl::StatusOr<scenarios::SeedFile> file = AsFound(target, report);
     if (!file.ok()) return file.status();
     const scenarios::SeedFile& as_found = *file;
-    if (absl::Status kept = corpus_.KeepSeed(plan_.Name(), run, as_found); !kept.ok()) return kept;
+    if (absl::Status kept = corpus_.KeepSeed(plan_.Name(), run, WithItsSearch(run, as_found)); !kept.ok()) return kept;
     if (plan_.shrink_events == 0) return KeepUnshrunk(run, report, as_found);
     if (callbacks_.announce) callbacks_.announce(target, report, corpus_.SeedPath(plan_.Name(), run));
     absl::StatusOr<ShrinkOutcome> shrunk = Shrink(as_found, OptionsOfShrinking(), [&](const ShrinkOutcome& so_far) {
@@ -234,7 +241,8 @@ class Piece {
     if (HasSpareRuns(target)) AddRate(*first, OptionsOfShrinking());
     const std::string page = callbacks_.draw ? callbacks_.draw(*smallest) : "";
     if (StopRequested()) return absl::CancelledError();
-    return Record(discovery, corpus_.Keep(discovery.finding, *first, *smallest, text, page));
+    return Record(discovery, corpus_.Keep(discovery.finding, WithItsSearch(run, *first), WithItsSearch(run, *smallest),
+                                          text, page));
   }
 
   // The first run of this campaign with a cause provides the cause's files.
@@ -257,10 +265,11 @@ class Piece {
     const std::string cause = CauseOf(target.protocol, monitor + "-unshrunk", {}, symptom);
     const ShrunkViolation finding{run, report.seed, target.name(), monitor, cause, "not shrunk", symptom};
     const std::string text =
-        "VIOLATED      " + monitor + "\n  " + scenarios::Printable(report.violation->explanation) + "\n";
+        "VIOLATED      " + monitor + "\n  " + scenarios::Printable(SentenceOf(*report.violation)) + "\n";
     const Discovery discovery{finding, report, {}, "", corpus_.SeedPath(plan_.Name(), run), IsNew(cause)};
+    const scenarios::SeedFile file = WithItsSearch(run, as_found);
     return Record(discovery,
-                  discovery.is_written ? corpus_.Keep(finding, as_found, as_found, text) : corpus_.SeeAgain(finding));
+                  discovery.is_written ? corpus_.Keep(finding, file, file, text) : corpus_.SeeAgain(finding));
   }
 
   // The error for a seed file that does not reproduce the violation of the run it was made from.

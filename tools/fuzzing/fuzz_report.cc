@@ -247,20 +247,24 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
                               std::to_string(finding.seed) + ", event " + Grouped(violation.event) + ", " +
                               Seconds(violation.time) + EarlierCauseText(violation) + "\n  " +
                               scenarios::Printable(SentenceOf(violation)) + "\n" + StackText(violation);
+  const auto core_line = [](const std::string& file, std::uint64_t crash_event) {
+    return crash_event == 0 ? "" : "  core    " + CoreCommand(file, crash_event) + "\n";
+  };
   if (!discovery.unshrunk.empty()) {
     const std::string file = ShellQuoted(discovery.unshrunk) + "\n";
     return heading + "  wrote   " + file + "  shrink  " + Suggest("shrink") + " " + file + "  replay  " +
-           Suggest("replay") + " " + file;
+           Suggest("replay") + " " + file + core_line(discovery.unshrunk, violation.details.crash_event);
   }
+  const std::string debug =
+      EntryFor(discovery.shrunk.last.file).ways.has_handlers
+          ? "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.event_to_debug) + "\n"
+          : core_line(folder + "/smallest.seed", discovery.event_to_debug);
   return heading + "  shrunk  " + finding.steps +
          (discovery.shrunk.finished
               ? ""
               : "; ended early, `" + Suggest("shrink") + " " + ShellQuoted(folder + "/first.seed") + "` goes further") +
          "\n" + discovery.explanation + "  wrote   " + smallest + "\n  view    " + ShellQuoted(folder + "/view.html") +
-         "\n  replay  " + Suggest("replay") + " " + smallest + "\n" +
-         (!EntryFor(discovery.shrunk.last.file).ways.has_handlers
-              ? ""
-              : "  debug   " + DebugCommand(folder + "/smallest.seed", discovery.event_to_debug) + "\n");
+         "\n  replay  " + Suggest("replay") + " " + smallest + "\n" + debug;
 }
 
 int CodeOf(const FuzzResults& results) { return JudgeCampaign(results.demands, results.max_undecided).exit_code; }

@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/core/check.h"
 #include "protocols/core/chooser.h"
 #include "tools/shrinking/reduce.h"
 
@@ -31,9 +32,9 @@ class Dice {
   T OneOf(std::initializer_list<T> values) {
     return values.begin()[Below(values.size())];
   }
-  // `list` must not be empty.
   template <class List>
   auto& ElementOf(List& list) {
+    CHECK(!list.empty());
     return list[static_cast<int>(Below(list.size()))];
   }
 

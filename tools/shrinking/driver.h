@@ -5,11 +5,13 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "protocols/core/check.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/support/workers.h"
 
@@ -17,6 +19,17 @@ namespace tools::trials {
 
 std::uint64_t SeedOf(const scenarios::SeedFile& file);
 scenarios::SeedFile WithSeed(scenarios::SeedFile file, std::uint64_t seed);
+
+struct SeedCount {
+  std::uint64_t runs = 0;
+  std::uint64_t failed = 0;
+};
+
+// The number of seeds to run in all, given how many have failed so far.
+using SeedLimit = std::function<std::uint64_t(std::uint64_t failed)>;
+SeedLimit AllOf(std::uint64_t seeds);
+// Ends at `wanted` failures, or once they are `slack` behind the share `failing / of`.
+SeedLimit UntilFailures(std::uint64_t wanted, std::uint64_t slack, std::uint64_t failing, std::uint64_t of);
 
 class Driver {
  public:
@@ -30,6 +43,7 @@ class Driver {
   void set_limit(std::uint64_t limit) { limit_ = limit; }
 
   void Charge(std::uint64_t events, std::uint64_t cost) {
+    CHECK(cost > 0 && cost >= events);  // free trials would never end a search
     ++outcome_.runs;
     outcome_.events += events;
     charged_ += cost;
@@ -49,6 +63,23 @@ class Driver {
         if (spent() || consider(at++, std::move(result))) return;
       }
     }
+  }
+
+  // Calls `run` with `first` and the following seeds, and `fails` with the results, as TryInOrder does.
+  template <class Run, class Fails>
+  SeedCount CountFailures(std::uint64_t first, const SeedLimit& limit, Run run, Fails fails) {
+    SeedCount count;
+    const auto consider = [&](std::size_t /*index*/, auto result) {
+      ++count.runs;
+      if (fails(std::move(result))) ++count.failed;
+      return count.runs >= limit(count.failed);
+    };
+    // No job runs ahead of the present limit, since only further failures raise it.
+    while (count.runs < limit(count.failed) && !spent()) {
+      const auto run_next = [&run, next = first + count.runs](std::size_t index) { return run(next + index); };
+      TryInOrder(limit(count.failed) - count.runs, run_next, consider);
+    }
+    return count;
   }
 
   // Adds the first `most` windows, requests and exports. `count` gives the violations of a version without one of them.

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "tools/findings/recurrence.h"
+#include "tools/findings/stored_signature.h"
 #include "tools/shrinking/protocols/trials.h"
 
 namespace tools {
@@ -39,7 +40,7 @@ void AddRate(scenarios::SeedFile& recorded, const ShrinkOptions& options) {
   if (!experiment.ok() || budget.events < kLeastEvents) return;
   // The search chose this seed together with the following ones, so distant seeds give the unbiased rate.
   constexpr std::uint64_t kDistant = 1'000'000'000;
-  const Rate rate = MeasureRate(*experiment, seed + kDistant, recorded.expected().monitor(), budget);
+  const Rate rate = MeasureRate(*experiment, seed + kDistant, RecordedFailureOf(recorded.expected()), budget);
   if (rate.runs() >= kFewestRuns) *recorded.mutable_rate() = rate;
 }
 

@@ -9,7 +9,7 @@
 #include "tools/binding/availability.h"
 #include "tools/experiments/experiment.h"
 #include "tools/findings/nearby_seeds.h"
-#include "tools/findings/signature.h"
+#include "tools/findings/stored_signature.h"
 #include "tools/shrinking/protocols/fewer_faults.h"
 #include "tools/shrinking/protocols/plainest.h"
 #include "tools/shrinking/protocols/search.h"
@@ -50,7 +50,7 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   const absl::StatusOr<sim::Report> report = Run(*experiment, {.seed = seed, .trail = true});
   if (!report.ok()) return report.status();
   if (!report->violation && !file.expected().monitor().empty()) {
-    if (const auto other = NearbyViolatingSeed(*experiment, seed, file.expected().monitor(), nullptr))
+    if (const auto other = NearbyFailingSeed(*experiment, seed, RecordedFailureOf(file.expected()), nullptr))
       return Begin(WithSeed(file, *other));
   }
   if (!report->violation) {
@@ -59,8 +59,7 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   if (const auto ending = EndingAtBackstop(file, report->violation->monitor)) return Begin(*ending);
   ShrinkOutcome outcome;
   outcome.monitor = report->violation->monitor;
-  outcome.signature = SignatureOf(*report->violation);
-  outcome.kind = report->violation->kind;
+  outcome.failure = FailureOf(*report);
   outcome.runs = 1;
   outcome.events = report->events;
   for (const RequestsAs requests : {RequestsAs::kParts, RequestsAs::kLoad}) {
@@ -99,8 +98,7 @@ bool HappensWithoutFaults(const Shrunk& cause, ShrinkOutcome& wanted, trials::Ru
   if (wanted.monitor == kAvailability) return false;  // its load has not shrunk
   const absl::StatusOr<sim::Report> report = RunFile(cause.file, UINT64_MAX);
   if (!Violates(report, wanted.monitor)) return false;
-  wanted.signature = SignatureOf(*report->violation);
-  wanted.kind = report->violation->kind;
+  wanted.failure = FailureOf(*report);
   std::vector<SeedFile> versions = scenarios::PlainestVersions(cause.file);
   std::erase_if(versions, [](const SeedFile& version) { return !version.windows().empty(); });
   versions.push_back(scenarios::WithOrdinaryLoad(cause.file));
@@ -190,15 +188,9 @@ Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const Sh
   trials::Runner trials(free, spent);
   std::uint32_t seeds = kWeighedSeeds;
   const auto count = [&](const SeedFile& version) {
-    std::uint32_t violated = 0;
-    trials.First(
-        seeds, [&](std::size_t place) { return WithSeed(version, trials::SeedOf(file) + place); },
-        4 * cause.events + 10'000,
-        [&](const Shrunk&) {
-          ++violated;
-          return false;
-        });
-    return violated;
+    const trials::Sample sample =
+        trials.SampleSeeds(version, trials::SeedOf(file), trials::AllOf(seeds), 4 * cause.events + 10'000);
+    return static_cast<std::uint32_t>(sample.violated.size());
   };
   std::uint32_t with_all = count(file);
   if (with_all < kRarelyViolated && cause.events < kMostEventsOfRare) {

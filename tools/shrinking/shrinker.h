@@ -25,6 +25,7 @@
 #include "sim/report.h"
 #include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
+#include "tools/findings/failure.h"
 #include "tools/shrinking/reduce.h"
 
 namespace tools {
@@ -51,8 +52,7 @@ struct ShrinkOutcome {
   bool finished = false;     // nothing smaller was found; false: out of budget, or stopped
   // Only for programs, whose runs are too slow to repeat: `last` as Recorded would return it.
   std::optional<scenarios::SeedFile> recorded{};
-  std::string signature{};              // that every version of a protocol's run must have; see signature.h. Empty: any
-  std::optional<std::uint32_t> kind{};  // likewise: which of the invariant's checks fails (sim::Violation)
+  std::optional<Failure> failure{};  // that every version of a protocol's run must have; unset: any of `monitor`
 };
 
 // Converts a run, made with a trail, to a seed file without expectations. Client requests, application exports and

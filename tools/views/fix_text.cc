@@ -57,7 +57,7 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
       text = absl::StrCat("the run with seed ", seed.seed + check.seeds, " may hide the violation: ", check.doubt);
       break;
     case FixCheck::Result::kFixed:
-      text = absl::StrCat(Grouped(check.held), " runs with other seeds hold, which rules out rates of ",
+      text = absl::StrCat(Grouped(check.held), " runs of this file with other seeds hold, which rules out rates of ",
                           fix_text::Percent(ShareRuledOutBy(check.held)), " or more with 99 % confidence (",
                           fix_text::OldRate(seed.rate), ")");
       break;
@@ -76,10 +76,47 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
   if (check.untriggered > 0)
     absl::StrAppend(&text, "; a fault's trigger never fired in ", Grouped(check.untriggered), " of the runs");
   if (check.violation) {
-    absl::StrAppend(&text, "; another invariant is violated in ", Grouped(check.violated), " of ", Grouped(check.seeds),
-                    " runs, first ", check.violation->monitor, " with ", fix_text::Where(*check.violation, seed));
+    absl::StrAppend(&text, "; another failure shows in ", Grouped(check.violated), " of ", Grouped(check.seeds),
+                    " runs, first ", FailureText(check.violation->failure), " with ",
+                    fix_text::Where(*check.violation, seed));
   }
   return text;
+}
+
+std::string SearchText(const SearchCheck& check) {
+  constexpr const char* kLimit = ", so only this file's own faults and load were tested";
+  std::string text;
+  switch (check.result) {
+    case SearchCheck::Result::kAbsent:
+      return absl::StrCat("the file does not keep the search that found it", kLimit);
+    case SearchCheck::Result::kEdited:
+      return absl::StrCat("the file's scenario was edited and that of its search was not", kLimit,
+                          "; --set changes both");
+    case SearchCheck::Result::kUnusable:
+      return absl::StrCat("the search that found it cannot run", kLimit, ": ", check.error);
+    case SearchCheck::Result::kFoundAgain:
+      return absl::StrCat("this file holds, but its search fails again with seed ", check.seed);
+    case SearchCheck::Result::kOutOfBudget:
+      text = absl::StrCat("the budget ended the search that found it after ", Grouped(check.runs), " of ",
+                          Grouped(check.needed), " runs, without this failure; --max-events lets it go further");
+      break;
+    case SearchCheck::Result::kClean:
+      text = absl::StrCat("the search that found it made ", Grouped(check.runs), " runs again, without this failure");
+      break;
+  }
+  if (check.others > 0) {
+    absl::StrAppend(&text, "; ", Grouped(check.others), " of those runs ended at another failure, first ",
+                    FailureText(*check.failure), " with seed ", check.seed);
+  }
+  if (check.errors > 0)
+    absl::StrAppend(&text, "; ", Grouped(check.errors), " of those runs tested nothing: ", check.error);
+  return text;
+}
+
+std::string FailureText(const Failure& failure) {
+  if (!failure.tests.empty()) return absl::StrCat(failure.invariant, " (the test ", failure.tests.front(), ")");
+  if (!failure.assertion.empty()) return absl::StrCat(failure.invariant, " (\"", failure.assertion, "\")");
+  return failure.invariant;
 }
 
 }  // namespace tools

@@ -96,6 +96,39 @@ TEST_F(FlakyTests, ACheckThatNoLongerRunsIsNotFixed) {
   EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
 }
 
+TEST_F(FlakyTests, ASleepDoesNotFixARace) {
+  const std::string replay = "replay found/latest/smallest.seed --allow-programs --expect holds";
+  Script(1, "fuzz --shrink-events 1000000", "exec ./races oversells");
+  Write("t.sh", "exec ./races oversells_despite_pause");
+  EXPECT_THAT(Exits(1, replay), HasSubstr("not fixed"));
+  Write("t.sh", "exec ./races oversells twin");
+  EXPECT_THAT(Exits(0, replay), HasSubstr("the search no longer finds it"));
+}
+
+TEST_F(FlakyTests, AnotherTestIsAnotherFailure) {
+  const auto fails = [](const std::string& test) { return "echo '[  FAILED  ] Shop." + test + " (0 ms)'; "; };
+  const std::string replay = "replay x.seed --allow-programs ";
+  Script(1, "run --save x.seed", fails("Pay") + "exit 1");
+  Write("t.sh", fails("Ship") + "exit 1");
+  EXPECT_THAT(Exits(1, replay + "--expect violated"), ContainsRegex("CHANGED .*Shop.Ship.* now, .*Shop.Pay"));
+  Exits(125, replay + "--bisect");
+  Write("t.sh", fails("Add") + fails("Pay") + "exit 1");
+  Exits(0, replay + "--expect violated");
+}
+
+TEST_F(FlakyTests, AnotherFlakyTestKeepsNoFileRed) {
+  const auto flaky = [](const std::string& test, const std::string& ids) {
+    return "case $id in " + ids + "*) echo '[  FAILED  ] " + test + " (0 ms)'; exit 1; esac\n" + "echo '[       OK ] " +
+           test + " (0 ms)'\n";
+  };
+  const std::string draw = "read id </proc/sys/kernel/random/uuid\n";
+  Script(1, "fuzz --shrink-events 1000000", draw + flaky("Shop.Pay", "[0-4]") + flaky("Shop.Ship", "[5-9]"));
+  const bool is_of_pay = Read("found/latest/smallest.seed").find("failed_tests: \"Shop.Pay\"") != std::string::npos;
+  Write("t.sh", draw + flaky("Shop.Pay", is_of_pay ? "x" : "[0-4]") + flaky("Shop.Ship", is_of_pay ? "[5-9]" : "x"));
+  EXPECT_THAT(Exits(0, "replay found/latest/smallest.seed --allow-programs --expect holds"),
+              ContainsRegex(is_of_pay ? "FIXED.*another failure.*Shop.Ship" : "FIXED.*another failure.*Shop.Pay"));
+}
+
 TEST_F(FlakyTests, ADeletedTestIsNotFixed) {
   const std::string replay = "replay found/latest/smallest.seed --allow-programs --expect holds --max-events 500000";
   Script(1, "fuzz --shrink-events 300000",

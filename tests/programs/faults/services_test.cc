@@ -8,6 +8,7 @@
 #include "absl/strings/str_replace.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
+#include "tools/programs/services/words.h"
 
 namespace services_test {
 namespace {
@@ -52,7 +53,7 @@ TEST_F(Services, AWrongContextNamesItsService) {
   EXPECT_THAT(Run(1, "sends_no_context", ""), ContainsRegex("call-tree.*shop.*GET /buy"));
   EXPECT_THAT(Run(1, "leaks", ""), ContainsRegex("call-tree.*shop.*for the request faultline-"));
   EXPECT_THAT(Run(1, "", "reads_no_context"), ContainsRegex("call-tree.*stock"));
-  EXPECT_THAT(Run(1, "detaches", ""), ContainsRegex("in shop, the stored span .* has the parent none"));
+  EXPECT_THAT(Run(1, "detaches", ""), ContainsRegex("shop has a span .* with the parent none"));
   EXPECT_THAT(Run(1, "clears_flag", ""), HasSubstr("shop made a call with the trace flags 0"));
   EXPECT_THAT(Run(1, "counts_ids", "counts_ids"), HasSubstr("call-tree"));
 }
@@ -84,6 +85,18 @@ TEST_F(Services, AKillIsCountedAndAGracefulStopMustFlush) {
   Run(1, "", "", Fault("crash", "stock") + "expect { max_dropped: '0%' }");
   Run(0, "", "", Fault("shutdown", "stock") + "expect { max_dropped: '0%' }");
   EXPECT_THAT(Run(1, "", "never_flushes", Fault("shutdown", "stock")), HasSubstr("it stopped gracefully at 1.4"));
+}
+
+TEST(MissingSpans, TheirSentenceClaimsOnlyWhatTheWireShows) {
+  using sim::programs::MissingSpan;
+  sim::programs::WireLog log;
+  log.spans.emplace_back();
+  log.lives.emplace_back(1);  // the holder still runs
+  const auto sentence = [&](MissingSpan::Fate fate) {
+    return tools::programs::services::SentenceOf({.proof = MissingSpan::Proof::kOrphan, .fate = fate}, log);
+  };
+  EXPECT_THAT(sentence(MissingSpan::Fate::kLostInShutdown), HasSubstr("a process that may have made the parent"));
+  EXPECT_THAT(sentence(MissingSpan::Fate::kOutage), HasSubstr("may have been"));
 }
 
 TEST_F(Services, OnlyALongOutageExcusesALoss) {
@@ -142,6 +155,15 @@ TEST_F(Services, AFindingShrinksAndReplaysAsFixed) {
   EXPECT_THAT(Faultline("explain found/latest/smallest.seed --allow-programs").out, HasSubstr("GET /buy"));
   Write("fixed.seed", absl::StrReplaceAll(Read("found/latest/smallest.seed"), {{"never_flushes", ""}}));
   EXPECT_THAT(Exits(0, "replay fixed.seed --allow-programs --expect holds"), HasSubstr("FIXED"));
+}
+
+TEST_F(Services, AShorterBatchDoesNotReplaceAFlush) {
+  Run(0, "", "never_flushes");
+  Write("b.txtpb", Read("a.txtpb") + "swarm {}");
+  Exits(1, "fuzz b.txtpb --allow-programs --runs 20 --jobs 1");
+  Write("x.seed",
+        absl::StrReplaceAll(Read("found/latest/smallest.seed"), {{"never_flushes", "never_flushes exports_often"}}));
+  EXPECT_THAT(Exits(1, "replay x.seed --allow-programs --expect holds"), HasSubstr("DIVERGED"));
 }
 
 TEST_F(Services, TheDateIsASetting) {

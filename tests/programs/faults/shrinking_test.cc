@@ -2,7 +2,6 @@
 #include <atomic>
 
 #include "tests/programs/faults/register_store.h"
-#include "tools/findings/signature.h"
 #include "tools/findings/stored_signature.h"
 #include "tools/shrinking/programs/program_trials.h"
 #include "tools/shrinking/programs/script_guesses.h"
@@ -173,8 +172,8 @@ TEST(Signature, HasTheFatalMessageWithoutItsNumbers) {
   EXPECT_EQ(of("Traceback (most recent call last): | ... |   f() | KeyError: 3"), "restart: KeyError: *");
   EXPECT_EQ(StoredSignature("assertions", "n2 fails its assertion \"a\"; details: 7"),
             "assertions: fails its assertion \"a\"");
-  EXPECT_TRUE(tools::IsSameFailure({"linearizability", 0, {}, {}, ""}, {"durability", 0, {}, {}, ""}));
-  EXPECT_FALSE(tools::IsSameFailure({"progress", 0, {}, {}, ""}, {"durability", 0, {}, {}, ""}));
+  EXPECT_TRUE(tools::FailsAlike({"linearizability"}, tools::Failure{"durability"}));
+  EXPECT_FALSE(tools::FailsAlike({"progress"}, tools::Failure{"durability"}));
 }
 
 }  // namespace

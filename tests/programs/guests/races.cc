@@ -155,21 +155,41 @@ bool CountsInMemory() {
   return true;
 }
 
+// Two threads may both buy the last item. A pause between their starts makes that rarer, and does not prevent it.
+bool SellsOnce(std::chrono::milliseconds pause) {
+  int stock = 1;
+  const auto buy = [&] {
+    Lock lock(one);
+    const bool is_in_stock = stock > 0;
+    if (!is_twin) lock.unlock(), lock.lock();
+    if (is_in_stock) --stock;
+  };
+  std::thread first(buy);
+  std::this_thread::sleep_for(pause);
+  std::thread second(buy);
+  first.join();
+  second.join();
+  return stock == 0;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
   is_twin = argc > 2;
-  const std::map<std::string, bool (*)()> cases{{"lost_update", LostUpdate},
-                                                {"lock_order", LockOrder},
-                                                {"lost_wake_up", LostWakeUp},
-                                                {"double_release", DoubleRelease},
-                                                {"early_publication", EarlyPublication},
-                                                {"tight_timeout", TightTimeout},
-                                                {"many_locks_in_time", ManyLocksInTime},
-                                                {"short_sleeps", ShortSleeps},
-                                                {"waits_busily", WaitsBusily},
-                                                {"awaits_deadline", AwaitsDeadline},
-                                                {"spins", Spins},
-                                                {"counts_in_memory", CountsInMemory}};
+  const std::map<std::string, bool (*)()> cases{
+      {"lost_update", LostUpdate},
+      {"lock_order", LockOrder},
+      {"lost_wake_up", LostWakeUp},
+      {"double_release", DoubleRelease},
+      {"early_publication", EarlyPublication},
+      {"tight_timeout", TightTimeout},
+      {"many_locks_in_time", ManyLocksInTime},
+      {"short_sleeps", ShortSleeps},
+      {"waits_busily", WaitsBusily},
+      {"awaits_deadline", AwaitsDeadline},
+      {"spins", Spins},
+      {"oversells", [] { return SellsOnce({}); }},
+      {"oversells_despite_pause", [] { return SellsOnce(std::chrono::milliseconds(3)); }},
+      {"counts_in_memory", CountsInMemory}};
   return argc > 1 && cases.contains(argv[1]) && cases.find(argv[1])->second() ? 0 : 1;
 }

@@ -171,7 +171,7 @@ int main(int argc, char** argv) {
       send(peer, answer.data(), answer.size(), MSG_NOSIGNAL);
       close(peer);
     }
-    if (std::abs(Now() - exported) < 500'000'000) continue;
+    if (std::abs(Now() - exported) < (Has("exports_often") ? 100'000'000 : 500'000'000)) continue;
     exported = Now();
     if (Has("checks_health")) CallNext("/healthz", {});
     Export();

@@ -5,7 +5,7 @@
 
 #include "gtest/gtest.h"
 #include "tests/scenarios/big_storm.h"
-#include "tools/findings/signature.h"
+#include "tools/findings/stop_flaws.h"
 #include "tools/shrinking/protocols/edits.h"
 #include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/reduce_tiers.h"

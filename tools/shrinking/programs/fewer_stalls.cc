@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "protocols/core/check.h"
+#include "tools/shrinking/programs/pieces.h"
 
 namespace tools::stalls {
 namespace {
@@ -51,18 +52,16 @@ void Limit(absl::FunctionRef<bool(const Stall&)> is_chosen, Trials trials, List&
 }  // namespace
 
 List Fewer(List list, Trials trials) {
-  for (std::size_t piece = list.size(); piece > 0 && !trials.are_spent();) {
-    const std::size_t before = list.size();
-    for (std::size_t end = list.size(); end > 0 && !trials.are_spent();) {
-      const std::size_t begin = end - std::min(end, piece);
-      List rest = list;
-      rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(begin), rest.begin() + static_cast<std::ptrdiff_t>(end));
-      Try(rest, trials, list);
-      end = std::min(begin, list.size());
-    }
-    if (piece == 1 && list.size() == before) break;
-    piece = (std::min(piece, list.size()) + 1) / 2;
-  }
+  const auto length = [&] { return list.size(); };
+  const auto has_budget = [&](std::size_t /*piece*/) { return !trials.are_spent(); };
+  const auto try_without = [&](std::size_t begin, std::size_t end) {
+    if (trials.are_spent()) return;
+    List rest = list;
+    rest.erase(rest.begin() + static_cast<std::ptrdiff_t>(begin), rest.begin() + static_cast<std::ptrdiff_t>(end));
+    Try(rest, trials, list);
+  };
+  bool is_shorter = pieces::RemoveHalves(length, has_budget, try_without);
+  while (is_shorter) is_shorter = pieces::RemovePieces(1, length, try_without);
   // Stalls may cancel one another, so one alone may suffice although none can be removed singly.
   for (std::size_t i = 0; list.size() > 2 && list.size() <= sim::programs::StallList::kMostTold && i < list.size(); ++i)
     Try({list[i]}, trials, list);

@@ -1,8 +1,8 @@
 // Fewer stalls: reduces the stalls of a violated run to those that it needs, and each of them to the length that it
 // needs.
 //
-// It removes ever smaller pieces of the list (Zeller and Hildebrandt, TSE 2002). Then it bisects the lengths 10 µs, 20
-// µs, 50 µs, …: first a limit for all stalls, and then each one's own.
+// It removes ever smaller pieces of the list (pieces.h). Then it bisects the lengths 10 µs, 20 µs, 50 µs, …:
+// first a limit for all stalls, and then each one's own.
 #pragma once
 
 #include <optional>

@@ -7,11 +7,13 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/core/check.h"
 #include "sim/programs/plan.h"
 #include "tools/findings/nearby_seeds.h"
-#include "tools/findings/signature.h"
+#include "tools/findings/stored_signature.h"
 #include "tools/shrinking/driver.h"
 #include "tools/shrinking/programs/likely_scripts.h"
+#include "tools/shrinking/programs/pieces.h"
 #include "tools/shrinking/programs/program_trials.h"
 #include "tools/shrinking/programs/script_attempts.h"
 #include "tools/shrinking/programs/script_edits.h"
@@ -85,11 +87,7 @@ class ProgramSearch {
   }
 
   void ReduceStalls(bool is_test) {
-    stalls::Search search{driver_, limits_, [this](const ProgramTrial& trial) {
-                            Charge(trial);
-                            progress_(outcome_);
-                            return FailsAlike(trial);
-                          }};
+    stalls::Search search{driver_, limits_, [this](const ProgramTrial& trial) { return ChargeAndCompare(trial); }};
     std::optional<ProgramTrial> reduced = is_test
                                               ? search.ReduceOrReplace(adopted_.back(), whole_budget_)
                                               : search.Reduce(adopted_.back(), whole_budget_ / kPartForStallsOfServers);
@@ -152,19 +150,13 @@ class ProgramSearch {
     TryEach({BeginningAt(best(), ready + kShortGap), BeginningAt(best(), ready + kLongGap)}, kAttemptsOfDetails);
   }
 
-  // Removes halves, then smaller pieces, each from the end.
   void Remove(Part part, std::uint32_t attempts) {
-    for (std::size_t piece = Count(best(), part); piece > 0 && !spent();) {
-      piece = (std::min(piece, Count(best(), part)) + 1) / 2;
-      if (piece < Count(best(), part) / kFinestSplit) return;
-      for (std::size_t end = Count(best(), part); end > 0;) {
-        const std::size_t begin = end - std::min(end, piece);
-        if (piece == 1 || end - begin < Count(best(), part))
-          Try(Without(best(), part, begin, end), is_readable() ? kAttemptsOfDetails : attempts);
-        end = std::min(begin, Count(best(), part));
-      }
-      if (piece == 1) return;
-    }
+    const auto count = [&] { return Count(best(), part); };
+    const auto is_worth_trying = [&](std::size_t piece) { return !spent() && piece >= count() / kFinestSplit; };
+    pieces::RemoveHalves(count, is_worth_trying, [&](std::size_t begin, std::size_t end) {
+      if (end - begin == 1 || end - begin < count())
+        Try(Without(best(), part, begin, end), is_readable() ? kAttemptsOfDetails : attempts);
+    });
   }
 
   bool TryEach(const std::vector<Script>& scripts, std::uint32_t attempts) {
@@ -200,10 +192,14 @@ class ProgramSearch {
   }
 
   [[nodiscard]] bool FailsAlike(const ProgramTrial& trial) const {
-    const sim::Report& original = adopted_.front().report;
     return trial.script && trial.report.cut_short.empty() &&
-           IsSameFailure(*trial.report.violation, *original.violation) &&
-           trial.report.known_gap.empty() == original.known_gap.empty();
+           tools::FailsAlike(*FailureOf(adopted_.front().report), FailureOf(trial.report));
+  }
+
+  bool ChargeAndCompare(const ProgramTrial& trial) {
+    Charge(trial);
+    progress_(outcome_);
+    return FailsAlike(trial);
   }
 
   bool Consider(ProgramTrial trial) {
@@ -220,6 +216,7 @@ class ProgramSearch {
   }
 
   void Adopt(ProgramTrial trial) {
+    CHECK(trial.script && trial.report.violation);
     ready_ = std::min(ready_, trial.script->ready);
     outcome_.monitor = trial.report.violation->monitor;
     outcome_.last = VersionOf(FileOf(*trial.script), trial);
@@ -251,19 +248,16 @@ class ProgramSearch {
   std::optional<ProgramTrial> FailsOften(const SeedFile& file, std::size_t one_in) {
     constexpr std::size_t kToConvince = 6;
     std::optional<ProgramTrial> found;
-    std::size_t violated = 0;
-    driver_.TryInOrder(
-        kToConvince * one_in + 1,
-        [&, first = fresh_seed_](std::size_t i) { return TryPrograms(trials::WithSeed(file, first + i), limits_); },
-        [&](std::size_t i, ProgramTrial trial) {
-          ++fresh_seed_;
-          Charge(trial);
-          progress_(outcome_);
-          if (!FailsAlike(trial)) return i >= (violated + 1) * one_in;
+    const trials::SeedCount count = driver_.CountFailures(
+        fresh_seed_, trials::UntilFailures(kToConvince, 1, 1, one_in),
+        [&](std::uint64_t seed) { return TryPrograms(trials::WithSeed(file, seed), limits_); },
+        [&](ProgramTrial trial) {
+          if (!ChargeAndCompare(trial)) return false;
           if (!found && std::cmp_equal(trial.report.windows.size(), file.windows_size())) found = std::move(trial);
-          return ++violated == kToConvince;
+          return true;
         });
-    if (violated < kToConvince) found.reset();
+    fresh_seed_ += count.runs;
+    if (count.failed < kToConvince) found.reset();
     return found;
   }
 
@@ -318,16 +312,17 @@ absl::StatusOr<ShrinkOutcome> ShrinkPrograms(const SeedFile& file, const ShrinkO
   ProgramTrial original = ConfirmedTrial(file);
   if (!original.status.ok()) return original.status;
   if (original.script) return ProgramSearch(std::move(original), options, progress).Go();
-  const std::string& monitor = file.expected().monitor();
-  const auto seed =
-      monitor.empty() ? std::nullopt : NearbyViolatingSeed(original.experiment, original.report.seed, monitor, nullptr);
+  const Failure recorded = RecordedFailureOf(file.expected());
+  const auto seed = recorded.invariant.empty()
+                        ? std::nullopt
+                        : NearbyFailingSeed(original.experiment, original.report.seed, recorded, nullptr);
   if (!seed)
     return absl::FailedPreconditionError(file.name() + ": violates nothing now, so that there is nothing to shrink");
   return ShrinkPrograms(trials::WithSeed(file, *seed), options, progress);
 }
 
 Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor, const ShrinkOptions& options) {
-  constexpr std::uint32_t kSeeds = 3;
+  constexpr std::uint32_t kSeeds = 4;  // with fewer, no difference is significant
   constexpr std::size_t kMostParts = 4;
   // A large cause has resisted the shrinker's other seeds, and its runs are slow.
   const std::uint32_t seeds = CountParts(file, Part::kRequest) > kReadableRequests ? 1 : kSeeds;
@@ -336,23 +331,20 @@ Counterfactuals AblatePrograms(const SeedFile& file, const std::string& monitor,
   driver.set_limit(UINT64_MAX);
   std::vector<std::uint32_t> errors;  // with all parts, then without each
   const auto count = [&](const SeedFile& version, std::uint32_t first_seed) {
-    std::uint32_t violated = 0;
     errors.push_back(0);
-    const auto run = [&](std::size_t i) {
-      const SeedFile seeded = trials::WithSeed(version, trials::SeedOf(file) + first_seed + i);
-      return TryPrograms(seeded, {.stop = options.stop});
-    };
-    driver.TryInOrder(seeds - first_seed, run, [&](std::size_t /*i*/, const ProgramTrial& trial) {
-      if (!trial.status.ok()) ++errors.back();
-      const std::optional<sim::Violation>& found = trial.report.violation;
-      if (found && (found->monitor == monitor || (JudgesReads(found->monitor) && JudgesReads(monitor)))) ++violated;
-      return false;
-    });
-    return violated;
+    const trials::SeedCount counted = driver.CountFailures(
+        trials::SeedOf(file) + first_seed, trials::AllOf(seeds - first_seed),
+        [&](std::uint64_t seed) { return TryPrograms(trials::WithSeed(version, seed), {.stop = options.stop}); },
+        [&](const ProgramTrial& trial) {
+          if (!trial.status.ok()) ++errors.back();
+          return RefutesFix({monitor}, FailureOf(trial.report));
+        });
+    return static_cast<std::uint32_t>(counted.failed);
   };
   Counterfactuals ablation{seeds, 1 + count(file, 1), {}, 0};
   driver.AblateParts(
       file, kMostParts, [&](const SeedFile& version) { return count(version, 0); }, ablation);
+  CHECK(errors.size() == 1 + ablation.parts.size());
   for (std::size_t i = 0; i < ablation.parts.size(); ++i) ablation.parts[i].errors = errors[i + 1];
   return ablation;
 }

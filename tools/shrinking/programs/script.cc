@@ -12,7 +12,7 @@
 #include "sim/pattern.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
-#include "tools/findings/signature.h"
+#include "tools/findings/failure.h"
 #include "tools/shrinking/calls.h"
 
 namespace tools::scripts {
@@ -205,7 +205,7 @@ Script ScriptOf(const scenarios::SeedFile& file, const sim::Plan& plan, sim::Rep
   const sim::Violation& violation = *report.violation;
   const Duration enough = std::chrono::ceil<std::chrono::milliseconds>(violation.time + kSpareTime);
   Script script{FrameOf(file, plan, report), report.seed, std::min(plan.storm, enough)};
-  if (JudgesReads(violation.monitor)) {
+  if (Failure{violation.monitor}.IsWrongRead()) {
     script.key = violation.details.key;
   } else if (violation.node && core::Number(*violation.node) < plan.nodes) {
     script.failed = violation.node;

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <utility>
 
+#include "protocols/core/check.h"
 #include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/reduce.h"
 
@@ -21,7 +22,10 @@ void SearchForFewerFaults(const ShrinkOptions& options, ShrinkOutcome& outcome,
     };
     // With fewer faults, the clients get more done. So the events have no limit of their own.
     auto found = runner.First((windows() + size - 1) / size, without, UINT64_MAX, [](const Shrunk&) { return true; });
-    if (found) outcome.last = std::move(found->second);
+    if (found) {
+      CHECK(scenarios::CountParts(found->second.file, scenarios::Part::kWindow) < windows());
+      outcome.last = std::move(found->second);
+    }
     size = found ? std::min(size, windows()) : size / 2;
     progress(outcome);
   }

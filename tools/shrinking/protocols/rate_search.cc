@@ -5,6 +5,7 @@
 #include <optional>
 #include <utility>
 
+#include "protocols/core/check.h"
 #include "tools/shrinking/protocols/edits.h"
 #include "tools/shrinking/protocols/likely_edits.h"
 #include "tools/shrinking/reduce_tiers.h"
@@ -33,12 +34,10 @@ constexpr std::uint64_t kEditsIfRare = 1'500, kEditsIfUseful = 100, kUsefulShare
 // The climb leaves 1/N of the budget to the later steps, and the climb with slower links gets 1/N of the rest.
 constexpr std::uint64_t kPartForTrimming = 4, kPartForShifted = 3;
 
-struct Sample {
-  std::uint64_t runs = 0;
-  std::vector<Shrunk> violated{};
-
-  [[nodiscard]] std::uint64_t share() const { return runs == 0 ? 0 : kAll * violated.size() / runs; }
-};
+std::uint64_t ShareOf(const Sample& sample) {
+  CHECK(sample.runs > 0 && sample.violated.size() <= sample.runs);
+  return kAll * sample.violated.size() / sample.runs;
+}
 
 bool AnyRun(const Shrunk& /*violated*/) { return true; }
 
@@ -60,10 +59,10 @@ class RateSearch {
     if (runner_.spent()) return;
     SettleOnlyUntilDone();
     edits_.cues = CuesOf(best());
-    shares_.plain = Measure(best()).share();
+    shares_.plain = ShareOf(Measure(best()));
     while (shares_.plain < kWanted.plain && MayClimb()) RaisePlain(Candidate());
     runner_.set_limit(runner_.charged() + RestOf(limit) / kPartForShifted);
-    shares_.shifted = Measure(WithOtherTiming(best())).share();
+    shares_.shifted = ShareOf(Measure(WithOtherTiming(best())));
     raised_at_ = drawn_;
     while (shares_.shifted < kWanted.shifted && MayClimb()) RaiseShifted(Candidate());
     runner_.set_limit(limit);
@@ -111,7 +110,7 @@ class RateSearch {
   void RaisePlain(const SeedFile& file) {
     if (!Reaches(file, Above(shares_.plain), kToPropose)) return;
     Sample sample = Measure(file);
-    const std::uint64_t share = sample.share();
+    const std::uint64_t share = ShareOf(sample);
     if (share <= shares_.plain + shares_.plain / 8 || !Adopt(std::move(sample))) return;
     shares_.plain = share;
     raised_at_ = drawn_;
@@ -121,7 +120,7 @@ class RateSearch {
   void RaiseShifted(const SeedFile& file) {
     const SeedFile shifted = WithOtherTiming(file);
     if (!Reaches(shifted, Above(shares_.shifted), kToPropose)) return;
-    const std::uint64_t share = Measure(shifted).share();
+    const std::uint64_t share = ShareOf(Measure(shifted));
     if (share <= shares_.shifted || !AdoptIfLikely(file, {Floor().plain, 0})) return;
     shares_.shifted = share;
     raised_at_ = drawn_;
@@ -195,7 +194,7 @@ class RateSearch {
 
   bool AdoptIfLikely(const SeedFile& file, Shares least) {
     Sample sample = Run(file, least.plain, kToConfirm, 2);
-    if (sample.violated.size() < kToConfirm || sample.share() < least.plain) return false;
+    if (sample.violated.size() < kToConfirm || ShareOf(sample) < least.plain) return false;
     if (auto own = runner_.First(
             1, [&](std::size_t /*place*/) { return file; }, most_events_, AnyRun))
       sample.violated.push_back(std::move(own->second));
@@ -211,15 +210,8 @@ class RateSearch {
 
   // Runs fresh seeds until `wanted` are violated, or until the count is `slack` violations behind the share.
   Sample Run(const SeedFile& file, std::uint64_t share, std::uint64_t wanted, std::uint64_t slack) {
-    Sample sample;
-    const auto make = [&](std::size_t place) { return WithSeed(file, seeds_ + sample.runs + place); };
-    while (sample.violated.size() < wanted) {
-      const std::uint64_t most = 1 + (sample.violated.size() + slack) * kAll / std::max(share, kLeastShare);
-      auto found = runner_.First(most - sample.runs, make, most_events_, AnyRun);
-      sample.runs = found ? sample.runs + found->first + 1 : most;
-      if (!found) break;
-      sample.violated.push_back(std::move(found->second));
-    }
+    const SeedLimit limit = UntilFailures(wanted, slack, std::max(share, kLeastShare), kAll);
+    Sample sample = runner_.SampleSeeds(file, seeds_, limit, most_events_);
     seeds_ += sample.runs;
     progress_(outcome_);
     return sample;

@@ -6,7 +6,6 @@
 #include "protocols/core/failed_check.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
-#include "tools/findings/signature.h"
 #include "tools/shrinking/reduce_tiers.h"
 #include "tools/verdicts/verdict.h"
 
@@ -94,14 +93,27 @@ std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, c
   return found;
 }
 
+Sample Runner::SampleSeeds(const SeedFile& file, std::uint64_t first, const SeedLimit& limit, std::uint64_t most) {
+  std::vector<Shrunk> violated;
+  const Make seeded = [&](std::uint64_t seed) { return WithSeed(file, seed); };
+  const SeedCount count = CountFailures(
+      first, limit, [&](std::uint64_t seed) { return Try(seeded, seed, most); },
+      [&](Trial trial) {
+        Charge(trial.events, trial.events + kEventsToBegin);
+        if (trial.violating) violated.push_back(*std::move(trial.violating));
+        return trial.violating.has_value();
+      });
+  // Seeds that the budget has cut off count as passed, so that a short sample overstates no share.
+  return {std::max(count.runs, limit(count.failed)), std::move(violated)};
+}
+
 // Few versions violate. So a run consumes its version, and the thread that allocated a report also frees it.
 Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t most) const {
   const absl::StatusOr<sim::Report> report = RunFile(make(index), most);
   if (!report.ok()) return {};
   std::uint64_t events = report->events + sim::ExtraCostOf(*report);
   if (!Violates(*report, wanted_.monitor)) return {events};
-  if (!wanted_.signature.empty() && SignatureOf(*report->violation) != wanted_.signature) return {events};
-  if (wanted_.kind.value_or(report->violation->kind) != report->violation->kind) return {events};
+  if (wanted_.failure && !FailsSameCheck(*wanted_.failure, FailureOf(*report))) return {events};
   if (StopFlawsOf(*report).Exceeds(allowed_flaws_)) return {events};
   if (needs_faults_) {
     const absl::StatusOr<sim::Report> calm = RunWithoutFaults(make(index), 2 * most);  // a fault may save events

@@ -5,9 +5,10 @@
 #include <functional>
 #include <optional>
 #include <utility>
+#include <vector>
 
 #include "tools/findings/recurrence.h"
-#include "tools/findings/signature.h"
+#include "tools/findings/stop_flaws.h"
 #include "tools/shrinking/driver.h"
 #include "tools/shrinking/shrinker.h"
 
@@ -24,6 +25,11 @@ Shrunk AsItHappened(const Shrunk& version);
 // The cost of a cause is the effort to read it, in events.
 std::uint64_t Cost(const Shrunk& version);
 
+struct Sample {
+  std::uint64_t runs = 0;
+  std::vector<Shrunk> violated{};
+};
+
 class Runner : public Driver {
  public:
   using Make = std::function<SeedFile(std::size_t)>;  // gives the same version for the same index
@@ -34,6 +40,8 @@ class Runner : public Driver {
   // The first of `count` versions that has the outcome's violation and is accepted, with its index.
   std::optional<std::pair<std::size_t, Shrunk>> First(std::size_t count, const Make& make, std::uint64_t most,
                                                       const Accept& accept);
+  // Runs the file under `first` and the following seeds, and returns the runs that have the violation.
+  Sample SampleSeeds(const SeedFile& file, std::uint64_t first, const SeedLimit& limit, std::uint64_t most);
 
  private:
   struct Trial {

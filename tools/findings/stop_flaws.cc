@@ -1,23 +1,11 @@
-#include "tools/findings/signature.h"
+#include "tools/findings/stop_flaws.h"
 
 #include <chrono>
 #include <vector>
 
-#include "invariants/traits.h"
 #include "sim/fault.h"
 
 namespace tools {
-
-std::string SignatureOf(const sim::Violation& violation) {
-  const std::string& signature = violation.details.signature;
-  return signature.empty() ? violation.monitor : violation.monitor + ": " + signature;
-}
-
-bool JudgesReads(std::string_view monitor) { return invariants::HasTraits(monitor, invariants::kOfReadValues); }
-
-bool IsSameFailure(const sim::Violation& one, const sim::Violation& other) {
-  return (JudgesReads(one.monitor) && JudgesReads(other.monitor)) || SignatureOf(one) == SignatureOf(other);
-}
 
 StopFlaws StopFlawsOf(const sim::Report& report) {
   constexpr std::chrono::milliseconds kBrief{500};

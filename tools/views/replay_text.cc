@@ -1,0 +1,207 @@
+#include "tools/views/replay_text.h"
+
+#include <algorithm>
+#include <array>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "protocols/tracing/json.h"
+#include "scenarios/format/platform.h"
+#include "scenarios/format/programs.h"
+#include "scenarios/format/text.h"
+#include "sim/programs/report.h"
+#include "tools/findings/program_changes.h"
+#include "tools/support/build_info.h"
+#include "tools/support/number_text.h"
+#include "tools/support/shell_words.h"
+#include "tools/support/suggestion.h"
+#include "tools/verdicts/verdict.h"
+#include "tools/views/debug_text.h"
+#include "tools/views/fix_text.h"
+#include "tools/views/span_report.h"
+
+namespace tools {
+namespace replay_text {
+namespace {
+
+using Outcome = Replayed::Outcome;
+
+std::string VerdictWith(sim::Outcome outcome, const std::string& failure) {
+  return std::string(scenarios::OutcomeName(outcome)) + (failure.empty() ? "" : " " + failure);
+}
+
+// Of the file's own seed.
+std::string OwnRunText(const scenarios::Expected& expected, const Replayed& replayed) {
+  const sim::Report& report = replayed.report;
+  const std::optional<Failure> failure = FailureOf(report);
+  const std::string then = VerdictWith(expected.verdict, expected.monitor);
+  if (replayed.outcome == Outcome::kDiverged) return then + " as recorded";
+  if (replayed.outcome == Outcome::kReproduced) {
+    if (report.outcome != expected.verdict) return "holds, digest equal; inconclusive when recorded";
+    return then + " as recorded, digest equal" +
+           (replayed.sooner
+                ? "; `run` now reports " + replayed.sooner->monitor + " at event " + Grouped(replayed.sooner->event)
+                : "");
+  }
+  const std::string doubt = DoubtAbout(report);
+  return absl::StrCat(VerdictWith(report.outcome, failure ? FailureText(*failure) : ""), " now, ",
+                      VerdictWith(expected.verdict, FailureText(replayed.recorded)), " when recorded",
+                      doubt.empty() ? "" : "; ", doubt);
+}
+
+std::string NotFixedText(const Failure& recorded, const Failure& found, const std::string& where) {
+  return absl::StrCat(
+      "not fixed: violated ", found.invariant,
+      found.invariant == recorded.invariant ? " as recorded" : ", a wrong read like the recorded " + recorded.invariant,
+      ", by another path: ", where);
+}
+
+bool IsUnsupported(const sim::Report& report) { return !sim::programs::ReportOf(report).unsupported.empty(); }
+
+std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+  const sim::Report& report = replayed.report;
+  if (!report.programs) return "";
+  // Compare gives the reason only for another verdict.
+  std::string text = IsUnsupported(report) && report.outcome == seed.expected.verdict ? "; " + report.cut_short : "";
+  if (seed.scenario.origin.pack && replayed.outcome == Outcome::kReproduced &&
+      ProgramsAreUnchanged(seed.platform, replayed.platform))
+    return text;
+  const std::string difference = scenarios::PlatformDifference(seed.platform, replayed.platform);
+  if (!difference.empty()) return text + "; the platform differs: " + difference;
+  if (replayed.outcome == Outcome::kReproduced) return text;
+  if (!seed.platform.configuration().empty() && seed.platform.configuration() != replayed.platform.configuration())
+    return text + (seed.scenario.origin.pack || scenarios::HasRoots(seed.scenario.proto)
+                       ? "; the commands, variables or copied files of the programs have changed"
+                       : "; the seed file's programs or workload were edited");
+  if (!seed.platform.inputs().empty()) return text;
+  return text + "; programs, libraries and processor are as recorded, but other files that they read may differ";
+}
+
+std::string UnusedReplacements(const scenarios::LoadedSeed& seed, const sim::Report& report) {
+  std::string text;
+  if (!seed.scenario.origin.pack) return text;
+  for (const std::string& path : seed.scenario.origin.pack->replaced) {
+    if (std::ranges::none_of(report.programs->inputs, [&](const auto& input) { return input.first.second == path; }))
+      text += "; --replace: this run never looked for " + path;
+  }
+  return text;
+}
+
+std::string ProgramsLine(const Replayed& replayed) {
+  constexpr std::size_t kMostNamed = 6;
+  std::vector<std::string> paths = ProgramPaths(replayed.platform);
+  if (const std::size_t all = paths.size(); all > kMostNamed) {
+    paths.resize(kMostNamed);
+    paths.push_back("and " + Grouped(all - kMostNamed) + " more");
+  }
+  return paths.empty() ? "" : "    programs  " + absl::StrJoin(paths, ", ") + "\n";
+}
+
+}  // namespace
+}  // namespace replay_text
+
+std::string_view WordOf(Replayed::Outcome outcome) {
+  constexpr std::array kWords{"REPRODUCED", "DIVERGED", "CHANGED", "FIXED", "UNDECIDED"};
+  return kWords.at(static_cast<std::size_t>(outcome));
+}
+
+std::string VerdictText(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& new_finding) {
+  using replay_text::NotFixedText;
+  const Failure& recorded = replayed.recorded;
+  if (replayed.nearby_seed)
+    return NotFixedText(recorded, recorded, absl::StrCat("seed ", *replayed.nearby_seed, " instead of ", seed.seed));
+  if (!replayed.fix) return replay_text::OwnRunText(seed.expected, replayed);
+  const FixCheck& fix = *replayed.fix;
+  if (fix.result == FixCheck::Result::kRecurs)
+    return NotFixedText(recorded, fix.violation->failure, FixText(fix, seed));
+  if (replayed.IsFoundElsewhere()) {
+    return NotFixedText(recorded, *replayed.search->failure, SearchText(*replayed.search)) +
+           (new_finding.empty() ? "" : "; the new finding is " + ShellQuoted(new_finding));
+  }
+  const std::string then = " now, violated " + FailureText(recorded) + " when recorded; ";
+  if (replayed.search) return "holds" + then + FixText(fix, seed) + "; " + SearchText(*replayed.search);
+  if (!replayed.has_unchanged_programs) return "inconclusive" + then + FixText(fix, seed);
+  return absl::StrCat("inconclusive", then, "no other seed of ", Grouped(fix.seeds),
+                      " shows it, but the programs are unchanged, so nothing has fixed it");
+}
+
+// Commit e9ab0c9 wrote its version without the commit.
+std::string RemarksOnRelease(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+  const bool released = seed.version == "0.1.0" || seed.version == "0.1.0+2879d015";
+  if (released && replayed.report.spans && core::ToHex(replayed.report.digest) != seed.expected.digest) {
+    return "; a listed correction of applications and collectors changed the runs with traces that were recorded up to "
+           "commit 2879d015: see \"Digests\" in CHANGELOG.md";
+  }
+  if (seed.version == Version()) return "";
+  return "; faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
+}
+
+std::string RemarksOnRun(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+  const std::optional<sim::SpanCounts>& spans = replayed.report.spans;
+  return replay_text::RemarksOnPrograms(seed, replayed) + replay_text::UnusedReplacements(seed, replayed.report) +
+         (spans && spans->lost > 0 ? "; " + BriefLossText(SpanTotals::Of(*spans)) : "");
+}
+
+std::string ReplayLines(const Replayed& replayed, const std::string& explanation) {
+  std::vector<std::string> clauses = absl::StrSplit(scenarios::Printable(explanation), "; ");
+  if (replayed.outcome == Replayed::Outcome::kFixed) {
+    const SearchCheck& search = *replayed.search;
+    const std::uint64_t others = replayed.fix->violated + search.others;
+    clauses.insert(
+        clauses.begin(),
+        absl::StrCat("this run and ", Grouped(replayed.fix->held), " others hold",
+                     search.result == SearchCheck::Result::kClean ? ", and the search no longer finds it" : "",
+                     others > 0 ? ", but " + Count(others, "run") + " had another failure" : ""));
+  }
+  return absl::StrJoin(clauses, "\n    ") + "\n" + replay_text::ProgramsLine(replayed);
+}
+
+std::string ReplayJson(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& explanation,
+                       const std::string& new_finding) {
+  tracing::JsonWriter out;
+  const auto text = [&out](std::string_view key, std::string_view value) {
+    out.Key(key);
+    out.String(scenarios::Printable(value));
+  };
+  out.BeginObject();
+  text("file", seed.file);
+  text("outcome", WordOf(replayed.outcome));
+  text("verdict", scenarios::OutcomeName(replayed.report.outcome));
+  text("monitor", replayed.report.violation ? replayed.report.violation->monitor : "");
+  text("digest", core::ToHex(replayed.report.digest));
+  text("recorded_verdict", scenarios::OutcomeName(seed.expected.verdict));
+  text("recorded_monitor", seed.expected.monitor);
+  text("recorded_digest", seed.expected.digest);
+  text("explanation", explanation);
+  if (replayed.fix) {
+    text("runs", std::to_string(replayed.fix->held));
+    text("runs_needed", std::to_string(replayed.fix->needed));
+  }
+  if (replayed.report.programs) {
+    out.Key("programs");
+    out.BeginArray();
+    for (const std::string& path : ProgramPaths(replayed.platform)) out.String(path);
+    out.EndArray();
+  }
+  if (replayed.search && replayed.search->needed > 0) {
+    text("search_runs", std::to_string(replayed.search->runs));
+    text("search_runs_needed", std::to_string(replayed.search->needed));
+  }
+  if (!new_finding.empty()) text("new_finding", new_finding);
+  if (replayed.report.violation) WritePlaceOfCrash(*replayed.report.violation, out);
+  out.EndObject();
+  return out.Take() + "\n";
+}
+
+std::string SinceWhen(const sim::Plan& plan, const std::string& file, const std::vector<std::string>& replacements) {
+  std::string arguments = ShellQuoted(file);
+  for (const std::string& replacement : replacements) arguments += " --replace " + ShellQuoted(replacement);
+  const std::string build = plan.programs ? "YOUR-BUILD-COMMAND" : "cmake --build build";
+  return "since when    git bisect start --term-old violated --term-new fixed HEAD COMMIT-THAT-VIOLATES\n"
+         "              git bisect run sh -c " +
+         ShellQuoted(build + " || exit 125; " + Suggest("replay") + " " + arguments + " --bisect --expect violated") +
+         "\n";
+}
+
+}  // namespace tools
