@@ -18,3 +18,4 @@ foreach(library correct_way faulty_way)
 endforeach()
 target_compile_definitions(faulty_way PRIVATE FAULTY)
 target_compile_options(guest_races PRIVATE -g)  # stories name its lines
+target_compile_options(guest_crasher PRIVATE -g)

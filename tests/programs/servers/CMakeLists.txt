@@ -13,7 +13,7 @@ function(faultline_server_scripts)
     set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   endforeach()
 endfunction()
-faultline_server_scripts(maelstrom pcap workloads)
+faultline_server_scripts(crashes maelstrom pcap workloads)
 add_test(NAME server.postgres_errors COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/postgres_errors.py)
 
 # The guides that need servers.
