@@ -60,19 +60,26 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/commands/exports.cc": "only programs have packets and disks to export",
     "tools/commands/fuzz_command.cc": "a campaign with programs has smaller budgets, and its pictures have no twin",
     "tools/commands/margin_command.cc": "a margin of programs tries one seed by default, since runs are slow",
-    "tools/commands/replay_command.cc": "programs get remarks on their platform, and no hint for a debugger",
-    "tools/commands/run_command.cc": "programs get a hint about their logs, and none for a debugger",
+    "tools/commands/replay_command.cc": "programs get a hint about a core file, in place of a breakpoint",
+    "tools/commands/run_command.cc": "programs get a hint about their logs, and one about a core file",
     "tools/comparing/paired_run.cc": "its field `programs` is one side of the comparison",
     "tools/experiments/confirmation.cc": "it compares the logs of two runs of programs",
     "tools/experiments/experiment.cc": "a swarm of programs draws no changes of members or transfers to report",
     "tools/experiments/exploring.cc": "the audit of programs excuses explained losses only without a limit",
     "tools/experiments/hints.cc": "control runs of programs would take too long",
+    "tools/experiments/overwrite.cc": "it repeats a run to improve a sentence, which would take too long for programs",
+    "tools/experiments/summary.cc": "it adds up the assertions and unsupported calls of programs",
+    "tools/findings/fix_check.cc": "a fix must still run the tests, assertions and operations of programs",
+    "tools/findings/repeated_search.cc": "a run that meets a limit of the simulated kernel has tested nothing",
+    "tools/findings/replay.cc": "only programs have a platform to compare, and may meet a limit of the kernel",
     "tools/findings/input_changes.cc": "only programs read real files",
     "tools/findings/packing.cc": "only programs need a pack",
     "tools/findings/recurrence.cc": "programs spend their time on calls and starts, not on events",
     "tools/experiments/validation.cc": "programs need no workload.model, and have a backend in place of tiers",
     "tools/fuzzing/fuzz.cc": "violations by programs are confirmed and counted by symptom, and get no ablation",
     "tools/fuzzing/fuzz_report.cc": "programs have no parameters to cover, and no handler to debug",
+    "tools/fuzzing/fuzz_results.cc": "it adds up the assertions and unsupported calls of programs",
+    "tools/fuzzing/read_files.cc": "only programs read real files",
     "tools/findings/symptom.cc": "a symptom names the program in place of a protocol",
     "tools/fuzzing/untried.cc": "a swarm of programs draws other faults and settings than those listed here",
     "tools/pictures/picture.cc": "odds need many runs, so programs get them only on request",
@@ -80,7 +87,11 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/seam/programs.cc": "it defines the differences",
     "tools/shrinking/programs/": "this folder shrinks runs of programs",
     "tools/shrinking/reduce.cc": "the windows of programs are described in other words",
+    "tools/shrinking/shrinker.cc": "the times of requests count from the moment when programs are ready",
     "tools/verdicts/demands.cc": "only programs have tests, operations and output to demand",
+    "tools/verdicts/evidence.cc": "only programs have tests, operations and output to count",
+    "tools/verdicts/verdict.cc": "a run of programs may end early because it can test nothing",
+    "tools/views/replay_text.cc": "programs get remarks on their platform",
     "tools/views/report_json.cc": "a report of programs has more fields",
     "tools/views/report_text.cc": "a report of programs quotes a log, and has a line about their processes",
     "tools/workloads/workload_driver.cc": "only the supervisor of a program knows how its process has ended",
@@ -88,7 +99,8 @@ MAY_ASK_FOR_PROGRAMS = {
 
 ASKS_FOR_PROGRAMS = re.compile(
     r"(?:\.|->)programs(?=\s+(?:\?|&&|\|\||[=!]=)|\))|![\w.>()-]*(?:\.|->)programs;|HasPrograms\(|programs::kProtocol"
-    r"|programs(?:\(\)|\.nodes)\.empty|programs_size\(\) (?:>|[=!]=) 0|\bhas_handlers\b|\bspare_runs\b")
+    r"|programs(?:\(\)|\.nodes)\.empty|programs_size\(\) (?:>|[=!]=) 0|\bhas_handlers\b|\bspare_runs\b"
+    r"|programs::ReportOf\(")
 # Parameters of faults, fields of JSON and Maelstrom's workloads have these names too.
 HOMONYMS = {"assertions", "availability", "echo", "restart", "unique-ids"}
 
