@@ -169,7 +169,7 @@ class Checker {
 
   // These runs can only refute a fix. They get a quarter of the allowance for cheap runs.
   void TryDelays(std::uint64_t seed, FixCheck& check) const {
-    constexpr std::uint64_t kPart = 4;
+    constexpr std::uint64_t kDivisor = 4;
     std::uint64_t runs = 0, cost = 0;
     const auto run = [&](std::uint64_t other) {
       return TrialOf(Run(Delayed(forms_.front(), DelayOf(other)), PlainRequest(other, budget_)));
@@ -177,7 +177,8 @@ class Checker {
     RunFollowingSeeds(seed, budget_, run, [&](Trial trial) {
       cost += trial.cost;
       if (!trial.recurs || !trial.violation)
-        return check.spent + cost < budget_.events && AreFewNearbySeeds(forms_.front(), kPart * ++runs, kPart * cost);
+        return check.spent + cost < budget_.events &&
+               AreFewNearbySeeds(forms_.front(), kDivisor * ++runs, kDivisor * cost);
       trial.violation->delay = DelayOf(trial.violation->seed);
       check.violation = std::move(trial.violation);
       check.result = FixCheck::Result::kRecurs;

@@ -32,9 +32,9 @@ void ShortenTrail(faultline::scenarios::Expected& expected) {
 }  // namespace
 
 void AddRate(scenarios::SeedFile& recorded, const ShrinkOptions& options) {
-  constexpr std::uint64_t kPartForRate = 4, kLeastEvents = 10'000, kMostEvents = 4'000'000;
+  constexpr std::uint64_t kDivisorForRate = 4, kLeastEvents = 10'000, kMostEvents = 4'000'000;
   constexpr std::uint32_t kFewestRuns = 3;
-  const RunBudget budget{std::min(options.max_events / kPartForRate, kMostEvents), options.jobs, options.stop};
+  const RunBudget budget{std::min(options.max_events / kDivisorForRate, kMostEvents), options.jobs, options.stop};
   std::uint64_t seed = 0;
   const absl::StatusOr<Experiment> experiment = trials::PrepareFile(recorded, seed);
   if (!experiment.ok() || budget.events < kLeastEvents) return;

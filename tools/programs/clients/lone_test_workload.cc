@@ -19,7 +19,8 @@ namespace {
 
 constexpr core::RequestId kTheLoneTest{core::ClientId{0}, 1};
 constexpr core::Duration kPatienceWithTests = std::chrono::minutes(1);
-constexpr int kTimesOfControlRun = 5;  // with stalls, and then again without them
+// A test may take five times as long as its control run. Then its stalls end, and it hangs if it needs that long again.
+constexpr int kTimesOfControlRun = 5;
 constexpr std::uint64_t kControlRuns = 3;
 constexpr int kStatusWithoutTests = 5;  // pytest's manual, "Exit codes"
 

@@ -151,7 +151,7 @@ struct TestTiming {
     });
   }
 
-  // A test may also wait for the fault on purpose, and then read the data of `bootstrap`.
+  // Whether the fault overlapped the test. If `bootstrap` has stored data, a fault before the first request counts too.
   [[nodiscard]] bool Meets(const sim::FaultWindow& window) const {
     const bool is_instant = StopsAProgram(window, plan) && !sim::TraitsOf(window.kind).stops_in_window;
     const core::TrueTime begin{window.begin}, end{is_instant ? window.begin : window.end};

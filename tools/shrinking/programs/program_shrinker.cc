@@ -32,7 +32,7 @@ constexpr std::size_t kReadableFaults = 3, kReadableRequests = 10;
 constexpr std::uint32_t kFirstAttempts = 3, kMostAttempts = 24, kAttemptsOfDetails = 2, kAttemptsOfFileSystem = 8;
 constexpr std::size_t kFinestSplit = 8;        // a smaller share of the parts is not worth a trial
 constexpr std::uint64_t kMostCallsFactor = 3;  // of a trial, compared to the original
-constexpr std::uint64_t kPartForStallsOfServers = 8;
+constexpr std::uint64_t kDivisorForStallsOfServers = 8;
 constexpr std::chrono::milliseconds kLongGap{2000}, kShortGap{200};
 
 Shrunk VersionOf(SeedFile file, const ProgramTrial& trial) {
@@ -88,9 +88,9 @@ class ProgramSearch {
 
   void ReduceStalls(bool is_test) {
     stalls::Search search{driver_, limits_, [this](const ProgramTrial& trial) { return ChargeAndCompare(trial); }};
-    std::optional<ProgramTrial> reduced = is_test
-                                              ? search.ReduceOrReplace(adopted_.back(), whole_budget_)
-                                              : search.Reduce(adopted_.back(), whole_budget_ / kPartForStallsOfServers);
+    std::optional<ProgramTrial> reduced =
+        is_test ? search.ReduceOrReplace(adopted_.back(), whole_budget_)
+                : search.Reduce(adopted_.back(), whole_budget_ / kDivisorForStallsOfServers);
     if (reduced) Adopt(*std::move(reduced));
     if (is_test) outcome_.finished = stalls::IsReadable(adopted_.back()) && !driver_.stopped();
   }

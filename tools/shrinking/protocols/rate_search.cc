@@ -32,7 +32,7 @@ constexpr std::uint64_t kToPropose = 8, kToMeasure = 24, kToConfirm = 48;
 // The climb gives up after so many edits in vain, and sooner if its share is already useful.
 constexpr std::uint64_t kEditsIfRare = 1'500, kEditsIfUseful = 100, kUsefulShare = 300;
 // The climb leaves 1/N of the budget to the later steps, and the climb with slower links gets 1/N of the rest.
-constexpr std::uint64_t kPartForTrimming = 4, kPartForShifted = 3;
+constexpr std::uint64_t kDivisorForTrimming = 4, kDivisorForShifted = 3;
 
 std::uint64_t ShareOf(const Sample& sample) {
   CHECK(sample.runs > 0 && sample.violated.size() <= sample.runs);
@@ -55,13 +55,13 @@ class RateSearch {
 
   void Go(std::uint64_t limit) {
     outcome_.last = AsItHappened(outcome_.last);
-    runner_.set_limit(limit - RestOf(limit) / kPartForTrimming);
+    runner_.set_limit(limit - RestOf(limit) / kDivisorForTrimming);
     if (runner_.spent()) return;
     SettleOnlyUntilDone();
     edits_.cues = CuesOf(best());
     shares_.plain = ShareOf(Measure(best()));
     while (shares_.plain < kWanted.plain && MayClimb()) RaisePlain(Candidate());
-    runner_.set_limit(runner_.charged() + RestOf(limit) / kPartForShifted);
+    runner_.set_limit(runner_.charged() + RestOf(limit) / kDivisorForShifted);
     shares_.shifted = ShareOf(Measure(WithOtherTiming(best())));
     raised_at_ = drawn_;
     while (shares_.shifted < kWanted.shifted && MayClimb()) RaiseShifted(Candidate());
@@ -137,7 +137,7 @@ class RateSearch {
     most_cost_ = Cost(outcome_.last) + Cost(outcome_.last) / 16;
     RemoveParts();
     while (AdoptFirst(Halved())) continue;
-    runner_.set_limit(limit - RestOf(limit) / kPartForTrimming);
+    runner_.set_limit(limit - RestOf(limit) / kDivisorForTrimming);
     EditAtRandom();
     runner_.set_limit(limit);
     RemoveParts();
