@@ -26,6 +26,7 @@ MAY_NAME_INVARIANTS = {
     "tools/commands/run_command.cc": "it measures a whole outage, and adds the totals of spans to JUnit",
     "tools/comparing/fair_timers.cc": "a scenario's limits on service rest on its timers",
     "tools/comparing/pipeline_model.cc": "it translates the invariants of real collectors into those of the model",
+    "tools/experiments/overwrite.cc": "only this invariant has forgotten the write that its sentence should name",
     "tools/experiments/released_edits.cc": "the released function Excuse applies only to progress",
     "tools/experiments/risky_settings.cc": "a setting names the invariants that it can break",
     "tools/experiments/validation.cc": "a scenario that names span-delivery must set max_dropped",
