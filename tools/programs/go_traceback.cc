@@ -16,8 +16,9 @@ constexpr core::Duration kLasts = std::chrono::seconds(1);
 
 // With GOTRACEBACK=crash, each other thread then reports a SIGQUIT.
 bool BeginsCrash(std::string_view line) {
-  return absl::StrContains(line, "panic: ") || absl::StrContains(line, "fatal error: ") ||
-         (line.starts_with("SIG") && absl::StrContains(line, ": ") && !line.starts_with("SIGQUIT"));
+  const auto has = [&](const char* part) { return absl::StrContains({line.data(), line.size()}, part); };
+  return has("panic: ") || has("fatal error: ") ||
+         (line.starts_with("SIG") && has(": ") && !line.starts_with("SIGQUIT"));
 }
 
 // Goroutine 0 is the scheduler's.

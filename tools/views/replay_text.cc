@@ -10,6 +10,7 @@
 #include "scenarios/format/platform.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/text.h"
+#include "scenarios/roots/pack.h"
 #include "sim/programs/report.h"
 #include "tools/findings/program_changes.h"
 #include "tools/support/build_info.h"
