@@ -5,6 +5,7 @@
 #include <deque>
 #include <utility>
 
+#include "protocols/core/check.h"
 #include "scenarios/swarm/swarm.h"
 #include "tools/shrinking/candidates.h"
 #include "tools/shrinking/protocols/edits.h"
@@ -24,12 +25,12 @@ using Versions = std::vector<SeedFile>;
 constexpr std::uint64_t kSmallRun = 60, kTimesIfLarge = 5;
 // This search leaves the rest of the budget to the rate search, which a small budget would not help.
 constexpr std::uint64_t kPercentForSize = 50, kLeastForSize = 500'000;
-// A small run is final once 1/kPartInVain of the budget, and at least kLeastInVain events, have not improved it.
-constexpr std::uint64_t kPartInVain = 3, kLeastInVain = 1'500'000;
+// A small run is final once 1/kDivisorInVain of the budget, and at least kLeastInVain events, have not improved it.
+constexpr std::uint64_t kDivisorInVain = 3, kLeastInVain = 1'500'000;
 // A run is a local minimum if its cost has not fallen by 1/kLeastHeadway in the latter half of a descent.
 constexpr std::uint64_t kLeastHeadway = 20;
 // Polishing gets 1/N of the budget, and so does each check under other seeds.
-constexpr std::uint64_t kPartForPolish = 25, kPartForOthers = 200;
+constexpr std::uint64_t kDivisorForPolish = 25, kDivisorForOthers = 200;
 // A reduction of the cost by 1/kHalvesDebt halves a pass's debt.
 constexpr std::uint64_t kHalvesDebt = 20;
 
@@ -37,8 +38,8 @@ constexpr std::uint64_t kHalvesDebt = 20;
 constexpr std::uint64_t kMostEffort = 32, kMostOtherSeeds = 48, kPiecesPerEffort = 4, kRunsPerEffort = 16;
 // A random pass spends about kEventsOfATurn at a time, and gives up after kRandomTurns turns without success.
 constexpr std::uint64_t kEventsOfATurn = 30'000, kRandomTurns = 400;
-// Mutations start from the latest versions that cost at most 1/kDetour more than the best one.
-constexpr std::uint64_t kMostRelatives = 8, kDetour = 4;
+// A version may take 1/kDetour more events than the one that it comes from.
+constexpr std::uint64_t kDetour = 4;
 // A generation has kChildren, and one in kBestIsParent descends from the best version.
 constexpr std::uint64_t kChildren = 16, kBestIsParent = 8;
 
@@ -72,6 +73,7 @@ class Family {
   };
 
   [[nodiscard]] std::uint64_t Mean(std::uint64_t Member::*field) const {
+    CHECK(!members_.empty());
     std::uint64_t sum = 0;
     for (const Member& member : members_) sum += member.*field;
     return sum / members_.size();
@@ -85,7 +87,6 @@ struct Descent {
   Shrunk best;
   std::uint64_t begun_at = 0, headway_at = 0;  // charges
   std::uint64_t cost_at_headway = UINT64_MAX;
-  std::deque<Shrunk> relatives{};
   Family edited{}, bred{};
   bool lasts = false;           // the best also fails under other seeds; smaller versions must too
   std::uint64_t unchecked = 0;  // adoptions under the same seed until then
@@ -117,7 +118,7 @@ class Search {
     TryPlainest();
     originals_ = AlsoWithLeastCounts(origin_.file);
     if (!trials_.stopped() && trials_.charged() + origin_.events < Budget()) likely_.cues = CuesOf(origin_.file);
-    const std::uint64_t reserve = options_.max_events / kPartForPolish;
+    const std::uint64_t reserve = options_.max_events / kDivisorForPolish;
     for (;;) {
       const std::uint64_t limit = Budget() - std::min(Budget(), reserve);
       trials_.set_limit(limit);
@@ -140,8 +141,8 @@ class Search {
 
   // If a plain version has the violation, the search starts from it, so no later pass brings a fault back.
   void TryPlainest() {
-    constexpr std::uint64_t kPartForPlainest = 4, kSeeds = 2;
-    trials_.set_limit(options_.max_events / kPartForPlainest);
+    constexpr std::uint64_t kDivisorForPlainest = 4, kSeeds = 2;
+    trials_.set_limit(options_.max_events / kDivisorForPlainest);
     const Versions versions = scenarios::PlainestVersions(origin_.file);
     const auto make = [&](std::size_t place) {
       return WithSeed(versions[place / kSeeds], SeedOf(origin_.file) + place % kSeeds);
@@ -164,13 +165,10 @@ class Search {
                              {[this] { Repeat(scenarios::WithFewerNodes); }},
                              {.turn = [this] { Repeat(scenarios::WithDefaultTiming); }, .share = 2},
                              {[this] { Repeat(scenarios::WithSimplerTiers); }},
-                             {[this] { Repeat(scenarios::WithFewerSpans); }},
-                             {.turn = [this] { Sketch(Longest()); }, .share = 2, .patience = kRandomTurns / 4}};
+                             {[this] { Repeat(scenarios::WithFewerSpans); }}};
     for (const Part part : scenarios::kParts) passes.push_back({[this, part] { TakeOut(part); }});
     passes.push_back({[this] { Simplify(); }});
     passes.push_back({[this] { Repeat(scenarios::Sooner); }});
-    passes.push_back({.turn = [this] { Mutate(); }, .share = 12, .patience = kRandomTurns / 4});
-    passes.push_back({.turn = [this] { KeepEnding(); }, .share = 6, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Aim(); }, .share = 24, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Edit(); }, .share = 48, .patience = kRandomTurns});
     passes.push_back({.turn = [this] { Breed(); }, .share = 48, .patience = kRandomTurns});
@@ -193,7 +191,7 @@ class Search {
 
   // Null if the search is finished.
   Pass* Next() {
-    const std::uint64_t enough = std::max(options_.max_events / kPartInVain, kLeastInVain);
+    const std::uint64_t enough = std::max(options_.max_events / kDivisorInVain, kLeastInVain);
     if (outcome_.last.events <= kSmallRun && trials_.charged() - improved_at_ > enough) return nullptr;
     Pass* next = nullptr;
     for (Pass& pass : passes_) {
@@ -206,6 +204,7 @@ class Search {
   [[nodiscard]] bool IsStuck() const {
     constexpr std::uint64_t kFewestRuns = 4000;
     const std::uint64_t now = trials_.charged();
+    CHECK(descent_.begun_at <= descent_.headway_at && descent_.headway_at <= now);
     const std::uint64_t useful =
         std::max(descent_.headway_at - descent_.begun_at, kFewestRuns * (best().events + kEventsToBegin));
     return now - descent_.headway_at > useful && now + useful < Budget();
@@ -220,6 +219,7 @@ class Search {
     const std::uint64_t charged = trials_.charged(), cost = Cost(best());
     effort_ = pass.effort;
     pass.turn();
+    CHECK(Cost(best()) <= cost);
     const std::uint64_t reduction = cost - Cost(best());
     pass.debt += (trials_.charged() - charged) / pass.share;
     if (reduction == 0) {
@@ -281,24 +281,6 @@ class Search {
       return file;
     });
     descent_.best = AsItHappened(best());  // the other passes go by the windows' times
-  }
-
-  // Versions that violate under many seeds leave more relatives, so the mutations drift towards such versions.
-  void Mutate() {
-    Versions sources = AlsoWithLeastCounts(best().file);
-    for (const Shrunk& relative : descent_.relatives) {
-      if (Cost(relative) <= WithDetour(Cost(best()))) sources.push_back(relative.file);
-    }
-    Sample(WithDetour(best().events), [&](std::uint64_t number) {
-      return scenarios::MutatedCandidate(sources[number % 3 == 0 ? 0 : number / 3 % sources.size()], number);
-    });
-  }
-
-  // The steps that lead to a violation are usually the last ones.
-  void KeepEnding() {
-    Sample(best().events, [&](std::uint64_t number) {
-      return WithSeed(scenarios::EndingCandidate(best().file, best().time, number), number);
-    });
   }
 
   // Under the same seed, the run is unchanged up to the edit.
@@ -427,6 +409,7 @@ class Search {
 
   // Tries each version with the best one's seed and with new seeds, and adopts the first that costs no more.
   std::optional<std::size_t> TrySeeds(std::size_t count, std::uint64_t seeds, const Runner::Make& make) {
+    CHECK(0 < seeds && seeds <= effort_);
     const std::uint64_t own = SeedOf(best().file), cost = Cost(best());
     const auto seeded = [&](std::size_t place) {
       return WithSeed(make(place / seeds), place % seeds == 0 ? own : drawn_ + place);
@@ -439,12 +422,7 @@ class Search {
   // Adopts the first version that has the violation within `most` events, and costs at most `cost`.
   std::optional<std::size_t> TryAll(std::size_t count, const Runner::Make& make, std::uint64_t cost,
                                     std::uint64_t most) {
-    const auto accept = [&](const Shrunk& version) {
-      const std::uint64_t own = Cost(version);
-      if (own <= WithDetour(cost)) descent_.relatives.push_back(version);
-      if (descent_.relatives.size() > kMostRelatives) descent_.relatives.pop_front();
-      return own <= cost && MayAdopt(version);
-    };
+    const auto accept = [&](const Shrunk& version) { return Cost(version) <= cost && MayAdopt(version); };
     // A run that exhausts its events skips the final checks, so the limit is one higher.
     auto found = trials_.First(count, make, most + 1, accept);
     if (found) Adopt(std::move(found->second));
@@ -484,7 +462,7 @@ class Search {
   bool HappensUnderOthers(const Shrunk& version) {
     const auto another = [&](std::size_t place) { return WithSeed(version.file, SeedOf(version.file) + 1 + place); };
     const auto any = [](const Shrunk&) { return true; };
-    const std::uint64_t most = 2 * version.events + 500, seeds = options_.max_events / kPartForOthers / most;
+    const std::uint64_t most = 2 * version.events + 500, seeds = options_.max_events / kDivisorForOthers / most;
     return trials_.First(std::clamp<std::uint64_t>(seeds, 1, kMostOtherSeeds), another, most, any).has_value();
   }
 
