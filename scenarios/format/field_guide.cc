@@ -28,6 +28,7 @@ namespace {
 
 using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
+using google::protobuf::Message;
 
 // By the field's full name. A comment begins on the field's line, and goes on in lines that are indented far.
 std::map<std::string, std::string> ReadComments() {
@@ -127,22 +128,23 @@ std::string Commented(const std::string& code, const std::string& comment) {
   return text + line + "\n";
 }
 
-struct Offers {
-  std::vector<Described> candidates;
-  std::vector<std::string> texts;  // as the user would type each
-
-  void Add(Described candidate, std::string text) {
-    if (std::ranges::count(texts, text) > 0) return;
-    candidates.push_back(std::move(candidate));
-    texts.push_back(std::move(text));
-  }
+// A name that the user may have meant.
+struct Offer {
+  Described candidate;
+  std::string text;     // for "did you mean"; a field of the block itself is in quotes
+  Described meaning{};  // as the user would type it, and what it does
 };
+
+Described MeaningOf(const FieldEntry& entry, const std::string& name) {
+  const bool is_block = entry.field->message_type() != nullptr;
+  return {name + (is_block ? " {}" : ": " + entry.value), entry.description};
+}
+
+constexpr int kOwn = 35, kBelow = 10, kPerLevel = 8;  // bonuses
 
 // The fields of the block count most, then those below it, and shallow ones more than deep ones. A guess of
 // several words seldom means a whole block.
-Offers OffersIn(const std::string& block, std::string_view guess) {
-  constexpr int kOwn = 35, kBelow = 10, kPerLevel = 8;
-  Offers offers;
+void OfferFields(const std::string& block, std::string_view guess, std::vector<Offer>& offers) {
   std::set<const FieldDescriptor*> offered;
   for (const FieldEntry& entry : AllFields()) {
     const std::string name(entry.field->name()), around = BlockOf(entry.path);
@@ -150,44 +152,97 @@ Offers OffersIn(const std::string& block, std::string_view guess) {
     if (!offered.insert(entry.field).second && !is_own && !is_below) continue;
     int bonus = is_own ? kOwn : (is_below ? kBelow : 0) - kPerLevel * static_cast<int>(DepthOf(entry.path));
     if (entry.field->message_type() != nullptr && guess.find('_') != std::string_view::npos) bonus -= kOwn;
-    offers.Add({name, entry.description, around, bonus}, is_own ? "\"" + name + "\"" : entry.path);
+    offers.push_back({{name, entry.description, around, bonus, !is_own},
+                      is_own ? "\"" + name + "\"" : entry.path,
+                      MeaningOf(entry, is_own ? name : entry.path)});
   }
+}
+
+// Much that users seek in a block, such as a full disk, is a kind of fault.
+void OfferFaults(const std::string& block, std::vector<Offer>& offers) {
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
-    const std::string name(kind->name);
-    offers.Add({name, "", "fault", block == "faults" ? 0 : -kPerLevel}, "faults { kind: \"" + name + "\" }");
-    if (block != "faults") continue;
+    const std::string name(kind->name), summary(kind->summary), text = "faults { kind: \"" + name + "\" }";
+    std::string context = "fault";
+    for (const sim::FaultParameter& parameter : kind->parameters) context.append(" ").append(parameter.name);
+    offers.push_back({{name, summary, context, block == "faults" ? 0 : -kPerLevel, true}, text, {text, summary}});
+  }
+}
+
+// Those of the fault's kind. If that is still unknown, only the guess itself counts.
+std::vector<Offer> ParametersOf(const Message& message, std::string_view guess) {
+  const auto* const fault = dynamic_cast<const faultline::scenarios::Fault*>(&message);
+  std::vector<Offer> offers;
+  if (fault == nullptr) return offers;
+  for (const sim::FaultKind* kind : sim::FaultKinds()) {
     for (const sim::FaultParameter& parameter : kind->parameters) {
-      const std::string key(parameter.name);
-      offers.Add({key, "", "", key == guess ? 2 * kOwn : kOwn - kPerLevel},
-                 "params { key: \"" + key + "\" value: ... }");
+      if (fault->kind().empty() ? parameter.name != guess || !offers.empty() : fault->kind() != kind->name) continue;
+      const std::string key(parameter.name), help(parameter.help), begin = "params { key: \"" + key + "\" value: ";
+      offers.push_back({{key, help, "", key == guess ? 2 * kOwn : kOwn - kPerLevel},
+                        begin + "... }",
+                        {absl::StrCat(begin, "\"", std::string(parameter.fallback), "\" }"), help}});
     }
   }
-  // Only the protocol knows its parameters, so any name may be one.
-  constexpr int kUnconfirmed = -45;
-  const std::string key(guess);
-  if (block == "cluster") offers.Add({key, "", "", kUnconfirmed}, "config { key: \"" + key + "\" value: ... }");
   return offers;
 }
 
-// The likely names, the best first, each as the user would type it. A field of the block itself is in quotes.
-std::vector<std::string> MeantIn(const Descriptor& type, const std::string& block, std::string_view name,
-                                 const std::vector<std::string>& names) {
+bool IsOfScenario(const Descriptor& type, const std::string& block) {
+  return &type == faultline::scenarios::Scenario::descriptor() ||
+         std::ranges::any_of(AllFields(), [&](const FieldEntry& entry) {
+           return entry.field->containing_type() == &type && BlockOf(entry.path) == block;
+         });
+}
+
+std::vector<Offer> OffersIn(const Message& message, const std::string& block, std::string_view guess) {
+  if (!IsOfScenario(*message.GetDescriptor(), block)) return {};
+  std::vector<Offer> offers = ParametersOf(message, guess);
+  OfferFields(block, guess, offers);
+  OfferFaults(block, offers);
+  // A part of the cluster names the subject: "size" in `cluster.disk` is not the size of a span.
+  if (BlockOf(block) == "cluster") {
+    const std::string subject = block.substr(block.find('.'));
+    std::erase_if(offers, [&](const Offer& offer) {
+      const Described whole{offer.text + " " + offer.candidate.description};
+      return offer.candidate.is_remote && offer.candidate.name != guess &&
+             ClosestInMeaning(subject, {whole}, 1).empty();
+    });
+  }
+  if (block != "cluster") return offers;
+  // Only the protocol knows its parameters, so any name may be one.
+  constexpr int kUnconfirmed = -45;
+  const std::string key = Printable(guess), text = "config { key: \"" + key + "\" value: ... }";
+  offers.push_back({{key, "", "", kUnconfirmed}, text});
+  return offers;
+}
+
+// The likely names, the best first.
+std::vector<Offer> MeantIn(const Message& message, const std::string& block, std::string_view name,
+                           const std::vector<std::string>& names) {
   constexpr std::size_t kMostOffered = 3;
-  const bool is_of_scenario = &type == faultline::scenarios::Scenario::descriptor() ||
-                              std::ranges::any_of(AllFields(), [&](const FieldEntry& entry) {
-                                return entry.path == block && entry.field->message_type() == &type;
-                              });
-  const Offers offers = is_of_scenario ? OffersIn(block, name) : Offers{};
   const std::string nearest(core::Nearest(name, names));
   const bool is_field =
       std::ranges::any_of(AllFields(), [name](const FieldEntry& entry) { return entry.field->name() == name; });
-  std::vector<std::string> meant;
+  std::vector<Offer> meant;
   if (is_field || !IsTypo(name, nearest)) {
-    for (const std::size_t place : ClosestInMeaning(name, offers.candidates, kMostOffered))
-      meant.push_back(offers.texts[place]);
+    const std::vector<Offer> offers = OffersIn(message, block, name);
+    std::vector<Described> candidates(offers.size());
+    std::ranges::transform(offers, candidates.begin(), &Offer::candidate);
+    for (const std::size_t place : ClosestInMeaning(name, candidates, kMostOffered)) meant.push_back(offers[place]);
   }
-  if (meant.empty() && !nearest.empty()) meant.push_back("\"" + nearest + "\"");
+  if (meant.empty() && !nearest.empty()) meant.push_back({{nearest}, "\"" + nearest + "\""});
   return meant;
+}
+
+// What the suggestions from other blocks mean, and then all that this block has.
+std::string MeaningsIn(const Message& message, const std::string& block, const std::vector<Offer>& meant) {
+  std::vector<Described> remote, own;
+  for (const Offer& offer : meant) {
+    if (offer.candidate.is_remote) remote.push_back(offer.meaning);
+  }
+  for (const FieldEntry& entry : AllFields()) {
+    if (BlockOf(entry.path) == block) own.push_back(MeaningOf(entry, std::string(entry.field->name())));
+  }
+  for (const Offer& parameter : ParametersOf(message, "")) own.push_back(parameter.meaning);
+  return MeaningLines(remote) + "\n  its only fields are:" + MeaningLines(own);
 }
 
 }  // namespace
@@ -215,7 +270,8 @@ absl::StatusOr<std::vector<FieldEntry>> FieldsAt(std::string_view path) {
   }
   if (!entries.empty()) return entries;
   const std::string rest = plain.substr(block.size());
-  return absl::InvalidArgumentError(Printable(UnknownFieldText(*type, block, rest.substr(0, rest.find('.')))));
+  const google::protobuf::Message& empty = *google::protobuf::MessageFactory::generated_factory()->GetPrototype(type);
+  return absl::InvalidArgumentError(UnknownFieldText(empty, block, rest.substr(0, rest.find('.'))));
 }
 
 std::string FieldListing(const std::vector<FieldEntry>& fields) {
@@ -251,27 +307,36 @@ std::string FieldListing(const std::vector<FieldEntry>& fields) {
   return text;
 }
 
-std::string UnknownFieldText(const google::protobuf::Descriptor& type, std::string_view block, std::string_view name,
+std::string UnknownFieldText(const google::protobuf::Message& message, std::string_view block, std::string_view name,
                              const std::vector<std::string>& others) {
+  const google::protobuf::Descriptor& type = *message.GetDescriptor();
   const std::string plain = field_guide::PlainPath(block);
   const bool is_top = &type == faultline::scenarios::Scenario::descriptor();
   std::vector<std::string> names = FieldNames(type);
   const std::string fields = absl::StrJoin(names, ", ");
   names.insert(names.end(), others.begin(), others.end());
-  const std::string meant = absl::StrJoin(field_guide::MeantIn(type, plain, name, names), " or ");
-  return absl::StrCat(is_top          ? "the scenario"
-                      : plain.empty() ? "the file"
-                                      : plain,
-                      " has no field \"", std::string(name), "\"",
-                      meant.empty() ? "." : "; did you mean " + meant + "?", " Its fields are ", fields);
+  const std::vector<field_guide::Offer> meant = field_guide::MeantIn(message, plain, name, names);
+  const std::string choice =
+      absl::StrJoin(meant, " or ", [](std::string* out, const field_guide::Offer& offer) { *out += offer.text; });
+  const std::string problem = Printable(absl::StrCat(is_top          ? "the scenario"
+                                                     : plain.empty() ? "the file"
+                                                                     : plain,
+                                                     " has no field \"", std::string(name), "\"",
+                                                     meant.empty() ? "." : "; did you mean " + choice + "?"));
+  // The same name elsewhere may mean something else, unless the user has only left out the blocks around it.
+  const bool is_certain = meant.size() == 1 && IsTypo(name, meant.front().candidate.name) &&
+                          (!meant.front().candidate.is_remote || meant.front().text.starts_with(plain));
+  if (is_certain || !field_guide::IsOfScenario(type, plain)) return problem + " Its fields are " + fields;
+  return problem + field_guide::MeaningsIn(message, plain, meant);
 }
 
-const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Descriptor& type, std::string_view block,
+const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Message& message, std::string_view block,
                                                      std::string_view name) {
-  const std::vector<std::string> meant =
-      field_guide::MeantIn(type, field_guide::PlainPath(block), name, FieldNames(type));
-  if (meant.empty() || !meant.front().starts_with('"')) return nullptr;
-  return type.FindFieldByName(meant.front().substr(1, meant.front().size() - 2));
+  const google::protobuf::Descriptor& type = *message.GetDescriptor();
+  const std::vector<field_guide::Offer> meant =
+      field_guide::MeantIn(message, field_guide::PlainPath(block), name, FieldNames(type));
+  if (meant.empty() || !meant.front().text.starts_with('"')) return nullptr;
+  return type.FindFieldByName(meant.front().candidate.name);
 }
 
 std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number) {

@@ -9,6 +9,7 @@
 
 #include "absl/status/statusor.h"
 #include "google/protobuf/descriptor.h"
+#include "google/protobuf/message.h"
 
 namespace scenarios {
 
@@ -28,12 +29,13 @@ absl::StatusOr<std::vector<FieldEntry>> FieldsAt(std::string_view path);
 // The fields as a scenario with comments. A type of block is spelled out once.
 std::string FieldListing(const std::vector<FieldEntry>& fields);
 
-// The problem of a field that the block at `block` lacks: the likely names, and the fields that it has.
-// `others` are further names that are valid there.
-std::string UnknownFieldText(const google::protobuf::Descriptor& type, std::string_view block, std::string_view name,
+// The problem of a field that `message`, the block at `block`, lacks: the likely names, and the fields that it has.
+// Unless the name is only misspelt or misplaced, indented lines follow and say what each of those means.
+// `others` are further names that are valid there. The text is printable.
+std::string UnknownFieldText(const google::protobuf::Message& message, std::string_view block, std::string_view name,
                              const std::vector<std::string>& others = {});
 // The first of those suggestions, if it is a field of this block. Otherwise null.
-const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Descriptor& type, std::string_view block,
+const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Message& message, std::string_view block,
                                                      std::string_view name);
 
 // How to write a bare number for this field of text: "1%" for 0.01. It is the number itself if no unit is known.

@@ -27,18 +27,19 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "corrupt corruption flip bitflip rot damage",
     "bandwidth throughput throttle bitrate",
     "offset skew step jump shift",
-    "clock time ntp",
+    "clock time",
+    "ntp chrony discipline",
     "disk storage volume fs io",
     "sync fsync flush",
-    "full enospc space capacity",
+    "full enospc space capacity quota size",
     "wipe erase empty amnesia",
     "duration length lasts long time for until",
-    "every interval period frequency rate repeat periodic",
+    "every interval period frequency rate repeat periodic poll",
     "at start begin after",
     "when trigger on condition event",
     "kind type action class",
     "protocol algorithm consensus algo",
-    "node replica server member host instance peer collector size machine",
+    "node replica server member host instance peer collector machine",
     "target victim node who affected",
     "chance probability share rate percent percentage ratio fraction likelihood prob",
     "client user concurrency caller worker",
@@ -49,6 +50,7 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "holds invariant check property",
     "config setting configuration option parameter param arg argument",
     "summary description name title comment",
+    "event step tick",
     "max most limit maximum cap",
     "second rate qps rps throughput",
     "min least minimum",
@@ -64,7 +66,7 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "job thread parallel parallelism worker cpu core",
     "save output out write export",
     "corpus folder directory dir output out",
-    "format json",
+    "format json csv yaml",
     "for time timeout duration budget",
     "keep continue",
     "verbose debug",
@@ -78,7 +80,7 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "list ls show",
 });
 
-constexpr std::size_t kLongestGuess = 64, kShortestStem = 3;
+constexpr std::size_t kLongestGuess = 64, kShortestStem = 3, kMostOffered = 3;
 
 // "retries" and "retry" become "retr", and "dropped" becomes "drop".
 std::string StemOf(std::string word) {
@@ -138,8 +140,10 @@ int PointsOf(const Guess& guess, const Described& candidate) {
       if (part == word.first || is_synonym(part)) matched.insert(part);
     }
     is_described |= word.first.size() >= kShortestStem && description.contains(word.first);
-    points += std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
-                        in(description, kInDescription, kSynonymInDescription)});
+    const int own = std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
+                              in(description, kInDescription, kSynonymInDescription)});
+    if (candidate.is_remote && own <= kSynonymInDescription) return 0;
+    points += own;
   }
   if (matched.empty() && !is_described) return 0;
   const auto share = static_cast<int>(kForWholeName * matched.size() / std::max<std::size_t>(name.size(), 1));
@@ -156,6 +160,7 @@ std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vec
   meaning::Guess words;
   if (guess.size() > meaning::kLongestGuess) return {};
   for (const std::string& stem : meaning::StemsOf(guess)) words[stem] = meaning::SynonymsOf(stem);
+  for (const char* filler : {"per", "of", "the", "num", "number"}) words.erase(filler);
   if (words.empty()) return {};
   std::vector<std::pair<int, std::size_t>> ranked;
   for (std::size_t place = 0; place < candidates.size(); ++place) {
@@ -174,16 +179,44 @@ bool IsTypo(std::string_view guess, std::string_view name) {
 }
 
 std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates) {
-  constexpr std::size_t kMostOffered = 3;
   std::vector<std::string> names;
   names.reserve(candidates.size());
   for (const Described& candidate : candidates) names.push_back(candidate.name);
   const std::string_view nearest = core::Nearest(guess, names);
-  const std::vector<std::size_t> places = ClosestInMeaning(guess, candidates, kMostOffered);
+  const std::vector<std::size_t> places = ClosestInMeaning(guess, candidates, meaning::kMostOffered);
   if (IsTypo(guess, nearest) || places.empty()) return core::DidYouMean(guess, names);
   std::string text;
   for (const std::size_t place : places) text += (text.empty() ? "\"" : " or \"") + names[place] + "\"";
   return "; did you mean " + text + "?";
+}
+
+std::string MeaningLines(const std::vector<Described>& names) {
+  constexpr std::size_t kWidestColumn = 34, kWidth = 118;
+  std::size_t column = 0;
+  for (const Described& one : names) column = std::max(column, one.name.size() > kWidestColumn ? 0 : one.name.size());
+  std::string text;
+  for (const Described& one : names) {
+    std::string line = "    " + one.name + std::string(std::max(column, one.name.size()) - one.name.size() + 2, ' ');
+    const std::size_t begin = line.size();
+    line += one.description;
+    std::ranges::replace(line, '\n', ' ');
+    // Whole clauses go first, and then words.
+    while (line.size() > kWidth && std::max(line.rfind("; ") + 1, line.rfind(". ") + 1) > begin)
+      line.resize(std::max(line.rfind("; ") + 1, line.rfind(". ") + 1) - 1);
+    if (line.size() > kWidth) line = line.substr(0, line.rfind(' ', kWidth - 2)) + " ...";
+    absl::StripTrailingAsciiWhitespace(&line);
+    text += "\n" + line;
+  }
+  return text;
+}
+
+std::string MeaningsOfClosest(std::string_view guess, const std::vector<Described>& candidates) {
+  if (std::ranges::any_of(candidates, [&](const Described& one) { return IsTypo(guess, one.name); })) return "";
+  std::vector<Described> closest;
+  for (const std::size_t place : ClosestInMeaning(guess, candidates, meaning::kMostOffered)) {
+    if (!candidates[place].description.empty()) closest.push_back(candidates[place]);
+  }
+  return MeaningLines(closest);
 }
 
 }  // namespace scenarios

@@ -14,8 +14,9 @@ namespace scenarios {
 struct Described {
   std::string name;
   std::string description{};
-  std::string context{};  // further words that belong to the name, such as the blocks around a field
-  int bonus = 0;          // added to a match, for a candidate that is near at hand
+  std::string context{};   // further words that belong to the name, such as the blocks around a field
+  int bonus = 0;           // added to a match, for a candidate that is near at hand
+  bool is_remote = false;  // it matches only if it accounts for every word of the guess
 };
 
 // The places of at most `most` candidates that match, the best first. Those far behind the best are left out.
@@ -27,5 +28,10 @@ bool IsTypo(std::string_view guess, std::string_view name);
 
 // `; did you mean "crash"?`, by spelling or else by meaning. Empty if nothing is close.
 std::string DidYouMeanOneOf(std::string_view guess, const std::vector<Described>& candidates);
+
+// A line for each name with the beginning of its description, to follow an error. Each line begins with a line break.
+std::string MeaningLines(const std::vector<Described>& names);
+// Such lines for the suggestions of DidYouMeanOneOf. Empty after a mere typo.
+std::string MeaningsOfClosest(std::string_view guess, const std::vector<Described>& candidates);
 
 }  // namespace scenarios

@@ -141,7 +141,7 @@ absl::Status Descend(Message& message, const std::string& block, std::string_vie
   if (!step.ok()) return step.status();
   const Descriptor& type = *message.GetDescriptor();
   const FieldDescriptor* field = type.FindFieldByName(step->name);
-  if (field == nullptr) return Bad(UnknownFieldText(type, block, step->name, NamesIn(message)));
+  if (field == nullptr) return absl::NotFoundError(UnknownFieldText(message, block, step->name, NamesIn(message)));
   if (dot == std::string_view::npos) return SetValue(message, *field, *step, value);
   const std::string_view rest = path.substr(dot + 1);
   const std::string inner = block + step->name + ".";
@@ -190,6 +190,7 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
   if (path.ends_with("].text") ? !IsFileText(value) : Printable(value) != value)
     return Bad(option + ": want UTF-8 text without control characters");
   const absl::Status done = Descend(message, "", path, value);
+  if (absl::IsNotFound(done)) return Bad(option + ": " + std::string(done.message()));  // in printable lines
   if (!done.ok()) return Bad(option + ": " + Printable(std::string(done.message())));
   // Without spans, a limit on them would be an error.
   auto* scenario = dynamic_cast<faultline::scenarios::Scenario*>(&message);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <limits>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -102,6 +103,7 @@ class TextReader {
   Tokens tokens_;
   Locations& locations_;
   std::vector<std::string> mistakes_;
+  std::set<const Descriptor*> explained_;  // an error has listed the meanings of their fields
   bool lost_ = false;
 };
 
@@ -162,9 +164,12 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
 
 // Reports an unknown field. Returns the probably intended field, if the following value fits it.
 const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std::string& prefix, const Token& name) {
-  const Descriptor& type = *message.GetDescriptor();
-  Mistake(name, std::string(name.text), UnknownFieldText(type, prefix, name.text));
-  const FieldDescriptor* field = LikelyField(type, prefix, name.text);
+  const std::string problem = UnknownFieldText(message, prefix, name.text);
+  const std::size_t meanings = std::min(problem.find('\n'), problem.size());
+  Mistake(name, std::string(name.text), problem.substr(0, meanings));
+  if (meanings < problem.size() && explained_.insert(message.GetDescriptor()).second)
+    mistakes_.back() += problem.substr(meanings);
+  const FieldDescriptor* field = LikelyField(message, prefix, name.text);
   if (field == nullptr || (!field->is_repeated() && locations_.where.contains(absl::StrCat(prefix, field->name()))))
     return nullptr;
   Tokens ahead = tokens_;
@@ -416,6 +421,10 @@ absl::Status Together(const Locations& locations, const std::vector<absl::Status
     const std::size_t before = problems.size();
     const std::vector<std::string> lines = absl::StrSplit(std::string(part.message()), '\n', absl::SkipEmpty());
     for (const std::string& line : lines) {
+      if (line.starts_with("  ") && problems.size() > before) {  // it continues an error
+        problems.back().text += "\n" + line;
+        continue;
+      }
       Problem problem = ReadProblem(Printable(locations.file), line);
       const auto known = problems.begin() + static_cast<std::ptrdiff_t>(before);
       if (std::none_of(problems.begin(), known, [&](const Problem& p) { return p.about == problem.about; }))

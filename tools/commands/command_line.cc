@@ -203,10 +203,21 @@ std::string AsSetting(const std::string& option, bool by_meaning) {
     const auto depth = static_cast<int>(std::ranges::count(entry.path, '.'));
     const bool can_be_set = entry.field->message_type() == nullptr && !entry.path.starts_with("faults.");
     if (can_be_set && (entry.field->name() == name || (by_meaning && depth <= 2 && !entry.field->is_repeated())))
-      fields.push_back({std::string(entry.field->name()), "", entry.path, -kPerLevel * depth});
+      fields.push_back({std::string(entry.field->name()), "", entry.path, -kPerLevel * depth, true});
   }
   const std::vector<std::size_t> best = scenarios::ClosestInMeaning(option, fields, 1);
   return best.empty() ? "" : "\n  to change the scenario: --set " + fields[best.front()].context + "=...";
+}
+
+// With these lines the user can choose among the suggestions, or see that no option does what was meant.
+std::string MeaningsOfOptions(const CLI::App& command) {
+  std::vector<scenarios::Described> options;
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_group().empty() || option->get_lnames().empty() || option == command.get_help_ptr()) continue;
+    options.push_back(
+        {"--" + option->get_lnames().front() + " " + option->get_option_text(), option->get_description()});
+  }
+  return "\n  its only options are:" + scenarios::MeaningLines(options);
 }
 
 // The message for an unknown option, such as "--sed" in `faultline run x --sed 4`. It suggests the closest options.
@@ -221,9 +232,11 @@ std::string Unknown(const CLI::App& root, const CLI::App& command, const std::st
   for (scenarios::Described& option : names) option.description.clear();
   const bool resembles_option = !scenarios::DidYouMeanOneOf(typed, names).empty();
   const std::string setting = takes_sets && elsewhere.empty() ? AsSetting(typed, !resembles_option) : "";
+  const bool is_typo =
+      std::ranges::any_of(known, [&](const auto& option) { return scenarios::IsTypo(typed, option.name); });
   // A word that only occurs in an option's description is weaker evidence than either of those.
   return text + scenarios::DidYouMeanOneOf(typed, elsewhere.empty() && setting.empty() ? known : names) + elsewhere +
-         setting;
+         setting + (is_typo ? "" : MeaningsOfOptions(command));
 }
 
 int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {

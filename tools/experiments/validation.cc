@@ -56,7 +56,9 @@ class NameCheck {
     } else if (choice.empty() && (what == "fault" || what == "invariant")) {
       choice = "; see `" + scenarios::ProgramName() + " list " + what + "s`";
     }
+    const std::size_t earlier = problems_.size();
     Add(path, absl::NotFoundError("no " + what + " \"" + name + "\"" + choice));
+    if (problems_.size() > earlier) problems_.back() += scenarios::MeaningsOfClosest(name, known);
   }
   void Add(const std::string& path, const absl::Status& status) {
     if (!status.ok() && problems_.size() < kMostProblems)

@@ -35,7 +35,7 @@ class Newcomer : public testing::Test, public harness::Workspace {
 TEST_F(Newcomer, AWrongFieldNamesTheNearestMeaningAndTheFieldsOfItsBlock) {
   EXPECT_THAT(ErrorOf("cluster { clock { skew: '500ms' } }"),
               AllOf(HasSubstr("cluster.clock has no field \"skew\"; did you mean \"offset\""),
-                    HasSubstr("offset, drift, uncertainty, timer_slack")));
+                    ContainsRegex("offset: .* clock skew.*drift: .*uncertainty: .*timer_slack: ")));
   EXPECT_THAT(ErrorOf("cluster { nodse: 3 }"), HasSubstr("did you mean \"nodes\"?"));
 }
 
@@ -55,6 +55,26 @@ TEST_F(Newcomer, AWrongWordInAFaultNamesTheRightOne) {
   EXPECT_THAT(ErrorOf("faults { kind: 'message_loss' at: '1s' lasts: '1s' }"),
               HasSubstr("did you mean \"packet_loss\""));
   EXPECT_THAT(ErrorOf("faults { kind: 'kill' at: '1s' lasts: '1s' }"), HasSubstr("did you mean \"crash\""));
+}
+
+TEST_F(Newcomer, AFaultIsOfferedOnlyItsOwnParameters) {
+  EXPECT_THAT(ErrorOf("faults { kind: 'partition' stop_after: '8s' }"),
+              AllOf(HasSubstr("key: \"direction\""), Not(HasSubstr("key: \"after\""))));
+}
+
+TEST_F(Newcomer, ASuggestionFromAnotherBlockFitsTheWholeGuess) {
+  EXPECT_THAT(ErrorOf("max_steps: 9"), HasSubstr("did you mean run.max_events"));
+  EXPECT_THAT(ErrorOf("cluster { clock { ntp_interval: '1s' } }"), HasSubstr("clock_discipline"));
+  EXPECT_THAT(ErrorOf("cluster { disk { size: 9 } }"), Not(HasSubstr("span_size")));
+  EXPECT_THAT(Exits(3, "fuzz s.txtpb --fail-fast"), Not(HasSubstr("failed_traces")));
+}
+
+TEST_F(Newcomer, AnUncertainSuggestionSaysWhatEachChoiceMeans) {
+  EXPECT_THAT(ErrorOf("workload { ops_per_second: 9 }"), ContainsRegex("\n +think: [^\n]*sets the rate"));
+  EXPECT_THAT(Exits(3, "run s.txtpb --set workload.qps=9"), ContainsRegex("\n +think: [^\n]*sets the rate"));
+  EXPECT_THAT(ErrorOf("faults { kind: 'latency_spike' at: '1s' }"), ContainsRegex("\n +packet_delay +packets"));
+  EXPECT_THAT(Exits(3, "fuzz s.txtpb --fail-fast"), ContainsRegex("--max-violations N +stop after"));
+  EXPECT_THAT(Exits(3, "fuzz s.txtpb --rns 3"), Not(HasSubstr("--max-violations")));
 }
 
 TEST_F(Newcomer, NonsenseGetsNoSuggestion) {
