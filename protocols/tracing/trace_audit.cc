@@ -25,23 +25,23 @@ std::string HostName(const faultline::otlp::Resource& resource) {
   return "";
 }
 
-// If the hosts disagree, the service gets the median clock: of two, the one that is nearer to the other services. Two
-// clocks disagree if their intervals are disjoint. For example, 0 ± 2, 1 ± 2 and 900 ± 3 ms give 1 ms and one odd host.
-void FindOddHosts(std::vector<TraceAudit::Host> hosts, TraceAudit::Service& service) {
+// Returns the median clock of the hosts: of two, the one that is nearer to the other services. A host is odd if its
+// interval is disjoint from that one. For example, 0 ± 2, 1 ± 2 and 900 ± 3 ms give 1 ms and one odd host.
+ClockOffset FindOddHosts(std::vector<TraceAudit::Host> hosts, TraceAudit::Service& service) {
   constexpr core::Duration kGrain = std::chrono::milliseconds(2);  // some SDKs truncate timestamps to milliseconds
-  std::erase_if(hosts, [](const TraceAudit::Host& host) { return !host.clock.uncertainty; });
-  if (hosts.size() < 2) return;
+  const auto is_unbounded = [](const TraceAudit::Host& host) { return !host.clock.uncertainty; };
+  if (!std::ranges::all_of(hosts, is_unbounded)) std::erase_if(hosts, is_unbounded);
   std::vector<ClockOffset> clocks(hosts.size());
   std::ranges::transform(hosts, clocks.begin(), &TraceAudit::Host::clock);
   std::ranges::stable_sort(clocks, {}, &ClockOffset::ahead);
   const ClockOffset &lower = clocks[(clocks.size() - 1) / 2], &upper = clocks[clocks.size() / 2];
   const ClockOffset& median = std::chrono::abs(lower.ahead) <= std::chrono::abs(upper.ahead) ? lower : upper;
   std::erase_if(hosts, [&](const TraceAudit::Host& host) {
-    return std::chrono::abs(host.clock.ahead - median.ahead) - kGrain <= *host.clock.uncertainty + *median.uncertainty;
+    return !median.uncertainty ||
+           std::chrono::abs(host.clock.ahead - median.ahead) - kGrain <= *host.clock.uncertainty + *median.uncertainty;
   });
-  if (hosts.empty()) return;
-  service.clock = {median.ahead, median.uncertainty, service.clock.calls};
   service.odd_hosts = std::move(hosts);
+  return {median.ahead, median.uncertainty, service.clock.calls};
 }
 
 class Auditor {
@@ -76,12 +76,17 @@ class Auditor {
     for (auto& [id, spans] : traces_) Examine(SpanGraph(std::move(spans)), max_skew);
     const std::vector<ClockOffset> clocks = estimator_.Estimate(services_.size());
     for (std::size_t i = 0; i < clocks.size(); ++i) audit_.services[i].clock = clocks[i];
+    std::vector<ClockOffset> medians(clocks.size());
     const std::vector<ClockOffset> of_hosts = host_estimator_.Estimate(hosts_);
     for (const auto& [name, seen] : services_) {
       std::vector<TraceAudit::Host> hosts;
       hosts.reserve(seen.hosts.size());
       for (const auto& [host, number] : seen.hosts) hosts.push_back({host, of_hosts[host_places_[number]]});
-      FindOddHosts(std::move(hosts), audit_.services[seen.place]);
+      medians[seen.place] = FindOddHosts(std::move(hosts), audit_.services[seen.place]);
+    }
+    // The calls of an odd host also distort the clocks of the services before and behind it.
+    if (std::ranges::any_of(audit_.services, [](const auto& service) { return !service.odd_hosts.empty(); })) {
+      for (std::size_t i = 0; i < medians.size(); ++i) audit_.services[i].clock = medians[i];
     }
     return std::move(audit_);
   }

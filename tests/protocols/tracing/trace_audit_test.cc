@@ -85,6 +85,7 @@ TEST(TraceAudit, FindsTheOneHostThatIsAheadOrBehind) {
   for (const core::Duration by : {-350ms, 0ms, 1200ms}) {
     for (const TraceAudit::Service& service : Audit(OnHosts(Shop(), "checkout", by), 0s).services) {
       ASSERT_EQ(service.odd_hosts.size(), service.name == "checkout" && by != 0s ? 1U : 0U) << service.name;
+      EXPECT_LT(std::chrono::abs(service.clock.ahead), 50ms) << service.name;
       if (service.odd_hosts.empty()) continue;
       EXPECT_EQ(service.odd_hosts.front().name, "host-1");
       EXPECT_LT(std::chrono::abs(service.odd_hosts.front().clock.ahead - by), 10ms);
