@@ -87,6 +87,11 @@ TEST_F(Services, AKillIsCountedAndAGracefulStopMustFlush) {
   EXPECT_THAT(Run(1, "", "never_flushes", Fault("shutdown", "stock")), HasSubstr("it stopped gracefully at 1.4"));
 }
 
+TEST_F(Services, ACallInFlightBelongsToTheProcessThatWasKilled) {
+  Run(0, "", "", "faults { kind: 'shutdown' every: '200ms' lasts: '1ms' targets: 'shop' }",
+      "--set workload.think=1ms --seeds 1..12");
+}
+
 TEST(MissingSpans, TheirSentenceClaimsOnlyWhatTheWireShows) {
   using sim::programs::MissingSpan;
   sim::programs::WireLog log;

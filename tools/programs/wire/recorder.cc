@@ -155,7 +155,7 @@ void Recorder::NoteCall(const Place& place, const Sighting& request, Connection&
                .to = connection.server,
                .read = place.when,
                .stamp = place.wall,
-               .sent_by = connection.client_closed.value_or(place.when.time),
+               .sent_by = connection.SentBy(place.when.time),
                .method = grpc::IsGrpc(message) ? "gRPC" : Excerpt(message.method, kLongestWord),
                .path = Excerpt(std::string_view(message.target).substr(0, message.target.find('?')), kLongestWord),
                .marker = MarkerOf(message),
@@ -174,8 +174,7 @@ void Recorder::NoteExport(const Place& place, const Sighting& request, Connectio
   if (batch == nullptr) return void(++log_.unread[{connection.client, connection.server}].exports);
   const auto number = static_cast<std::uint32_t>(log_.exports.size());
   connection.open[request.exchange] = {true, number};
-  log_.exports.push_back(
-      {connection.client, connection.server, place.when, connection.client_closed.value_or(place.when.time)});
+  log_.exports.push_back({connection.client, connection.server, place.when, connection.SentBy(place.when.time)});
   std::map<std::size_t, std::uint32_t> fresh;
   for (const tracing::SpanSummary& span : batch->spans()) {
     if (!span.valid) continue;

@@ -54,6 +54,11 @@ class Recorder {
     std::map<std::uint64_t, Exchange> open{};
     std::optional<core::Duration> client_closed{};
     bool has_server_closed = false;
+
+    // A time at which the sender of a request still ran. Its successor may start at the very moment of the close.
+    [[nodiscard]] core::Duration SentBy(core::Duration read) const {
+      return client_closed ? *client_closed - core::Duration{1} : read;
+    }
   };
   // A collector may rename a span. Two spans that begin at the same nanosecond and share their ids are one.
   using SpanKey = std::tuple<std::uint64_t, facts::TraceId, std::uint64_t>;
