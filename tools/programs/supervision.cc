@@ -207,7 +207,7 @@ void Computer::FailProbation(Failure failure) {
   if (restarts_.failures != kTriesToRestart) return;
   restarts_.hopeless = true;
   Failure first = *std::exchange(restarts_.unreported, std::nullopt);
-  first.what = absl::StrCat("does not start again after ", restarts_.cause, ": in the first of ", kTriesToRestart,
+  first.what = absl::StrCat("does not stay up after ", restarts_.cause, ": in the first of ", kTriesToRestart,
                             " tries it ", first.what);
   first.details.cause_at = restarts_.cause_at;
   Announce(facts::RestartFailed{Describe(std::move(first))});

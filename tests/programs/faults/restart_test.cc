@@ -15,10 +15,10 @@ sim::Report RunStarts(const std::vector<std::string>& starts, const std::string&
 
 TEST(Restart, ThreeFailedStartsNameTheFaultAndTheTellingLine) {
   EXPECT_EQ(Verdict(RunStarts({";", "log IOException: torn;log error;log a;log b;log c;log d;exit 1"}, "crash", 2)),
-            "restart: n0 does not start again after a power failure at 0.500000s: in the first of 3 tries it exits "
+            "restart: n0 does not stay up after a power failure at 0.500000s: in the first of 3 tries it exits "
             "with status 1; its log ends with | IOException: torn | ... | a | b | c | d");
   EXPECT_THAT(Verdict(RunStarts({";", "abort"}, "shutdown")),
-              StartsWith("restart: n0 does not start again after a shutdown"));
+              StartsWith("restart: n0 does not stay up after a shutdown"));
 }
 
 TEST(Restart, TheCausePrecedesTheFirstFailureEvenIfThatWasExcused) {
@@ -26,7 +26,7 @@ TEST(Restart, TheCausePrecedesTheFirstFailureEvenIfThatWasExcused) {
                              Fault("partition", "", "at: '150ms' lasts: '1500ms'") +
                              Fault("crash", "targets: 'n0'", "at: '1350ms' lasts: '100ms'");
   const Trial trial{Scripted({";", "sleep 100;exit 1"}), "", faults, {"run.settle=8s", "store.nodes=2"}};
-  EXPECT_THAT(Verdict(trial.Run()), StartsWith("restart: n0 does not start again after a power failure at 0.1"));
+  EXPECT_THAT(Verdict(trial.Run()), StartsWith("restart: n0 does not stay up after a power failure at 0.1"));
 }
 
 TEST(Restart, FewerOrLaterFailuresAreCrashes) {
