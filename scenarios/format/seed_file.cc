@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <charconv>
+#include <csignal>
 #include <filesystem>
 #include <optional>
 #include <utility>
@@ -93,6 +94,7 @@ void Write(const Expected& from, faultline::scenarios::Expected& to) {
     for (const std::string& test : from.tests) to.add_tests(test);
     for (const std::string& test : from.failed_tests) to.add_failed_tests(test);
     to.set_assertion(from.assertion);
+    to.set_function(from.function);
   }
   to.set_digest(from.digest);
   to.set_events(std::to_string(from.events));
@@ -198,6 +200,7 @@ class Reader {
     to.tests.assign(from.tests().begin(), from.tests().end());
     to.failed_tests.assign(from.failed_tests().begin(), from.failed_tests().end());
     to.assertion = from.assertion();
+    to.function = from.function();
     Digest("expected.digest", from.digest(), to.digest);
     Value("expected.events", from.events(), core::ParseCount, to.events);
     for (int i = 0; i < from.ladder_size(); ++i) {
@@ -305,6 +308,15 @@ std::string FirstLine(const std::string& name) { return "# faultline replay " + 
 
 std::string_view OutcomeName(sim::Outcome outcome) { return kVerdicts[static_cast<std::size_t>(outcome)]; }
 
+std::string FaultingFunction(const sim::Violation& violation) {
+  constexpr int kSignalInShell = 128;
+  const int status = violation.details.exit_status.value_or(0), signal = status < 0 ? -status : status - kSignalInShell;
+  if (signal != SIGSEGV && signal != SIGBUS && signal != SIGFPE) return "";
+  const std::vector<std::string>& stack = violation.details.stack;
+  const auto own = std::ranges::find_if(stack, [](const std::string& frame) { return frame.ends_with(')'); });
+  return own == stack.end() ? "" : Printable(own->substr(0, own->rfind(" (")));
+}
+
 Expected ExpectedOf(const sim::Report& report) {
   Expected expected;
   expected.verdict = report.outcome;
@@ -318,6 +330,7 @@ Expected ExpectedOf(const sim::Report& report) {
     expected.tests = sim::programs::ReportOf(report).tests.suspects;
     for (const std::string& test : report.violation->details.tests) expected.failed_tests.push_back(Printable(test));
     expected.assertion = Printable(report.violation->details.assertion);
+    expected.function = FaultingFunction(*report.violation);
   }
   for (const sim::Checkpoint& checkpoint : report.ladder) {
     expected.ladder.push_back({checkpoint.event, checkpoint.time, core::ToHex(checkpoint.digest)});

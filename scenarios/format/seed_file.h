@@ -51,6 +51,7 @@ struct Expected {
   std::vector<std::string> tests{};         // see sim::programs::TestNames::suspects
   std::vector<std::string> failed_tests{};  // these two as in core::Details
   std::string assertion{};
+  std::string function{};  // see FaultingFunction
 };
 
 // See stored_search.h.
@@ -74,6 +75,10 @@ struct LoadedSeed {
   faultline::scenarios::Rate rate{};  // no runs: it was not measured
   std::optional<LoadedSearch> search{};
 };
+
+// A bad address or a division by zero has no message, so its innermost function with a source line identifies it.
+// Empty for any other violation.
+std::string FaultingFunction(const sim::Violation& violation);
 
 // The part of a report that a seed file keeps.
 Expected ExpectedOf(const sim::Report& report);

@@ -26,6 +26,8 @@ namespace {
 constexpr std::uint64_t kSeedsOfACountedRun = 20;
 // A change after which one seed in this many violates another invariant has traded one failure for another.
 constexpr std::uint64_t kSeedsOfAnotherViolation = 10;
+// Runs beyond the needed ones leave most of the budget to the repeated search.
+constexpr std::uint64_t kDivisorBeforeSearch = 10;
 constexpr std::chrono::seconds kUsualSettle{10};
 constexpr std::array kMoreStorm{std::chrono::seconds(3), std::chrono::seconds(30)};
 
@@ -123,7 +125,7 @@ struct Trial {
   bool recurs = false;
   std::optional<FixCheck::Sighting> violation{};
   std::string doubt{};
-  bool misses_trigger = false;
+  bool misses_trigger = false, misses_promise = false;
   bool may_hide_violation = false;
   bool makes_failed_check = false;
   bool is_new_failure = false;  // the file did not have it when it was saved
@@ -156,6 +158,7 @@ class Checker {
       if (!report.ok() || report->violation || !report->cut_short.empty() || trial.may_hide_violation) break;
       if (MissesPromise(form.scenario.plan, *report, monitor_) && !RefusesUnderFault(form, *report, trial)) {
         trial.doubt = "no change was acknowledged before " + report->promises->fault;
+        trial.misses_promise = true;
         break;
       }
       trial.misses_trigger = MissesTrigger(*report);
@@ -247,7 +250,7 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
   using Result = FixCheck::Result;
   const fix_check::Checker checker(experiment, seed, budget);
   bool has_made_failed_check = false;
-  std::uint64_t new_failures = 0;
+  std::uint64_t new_failures = 0, missed_promises = 0;
   programs::AwaitedTests awaited(seed.expected.tests);
   FixCheck check{.needed = RunsToRuleOut(ShareOf(seed.rate) / 2)};
   RunFollowingSeeds(
@@ -259,6 +262,7 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         check.spent += trial.cost;
         check.violated += trial.violation ? 1 : 0;
         new_failures += trial.is_new_failure ? 1 : 0;
+        missed_promises += trial.misses_promise ? 1 : 0;
         check.untriggered += trial.misses_trigger && trial.doubt.empty() ? 1 : 0;
         if (trial.recurs || !check.violation) check.violation = std::move(trial.violation);
         if (trial.recurs) {
@@ -277,9 +281,11 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         if (check.held >= check.needed) check.result = Result::kFixed;
         progress(check);
         // Cheap runs go on, since a change of the code may have lowered the rate by more than half.
-        return check.spent < budget.events &&
-               (check.result == Result::kOutOfBudget || AreFewNearbySeeds(experiment, check.seeds, check.spent));
+        if (check.result == Result::kOutOfBudget) return check.spent < budget.events;
+        return check.spent < budget.events / (seed.search ? fix_check::kDivisorBeforeSearch : 1) &&
+               AreFewNearbySeeds(experiment, check.seeds, check.spent);
       });
+  check.misses_promises = check.result == Result::kUntested && 2 * missed_promises > check.seeds;
   // A released file has no `inputs`, and its program may state an assertion only when it fails.
   const bool has_held = check.result == Result::kFixed || (check.result == Result::kOutOfBudget && check.held > 0);
   const std::string absent = awaited.First();

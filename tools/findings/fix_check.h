@@ -34,6 +34,9 @@ struct FixCheck {
   // The recorded violation with kRecurs. Otherwise the first other one, whose run does not count.
   std::optional<Sighting> violation{};
   std::string doubt{};  // why the first run that did not count fell short
+  // With kUntested: the faults now come before the server has acknowledged anything. A server that has begun to wait
+  // for its disk does that, but so does one that has only become slower.
+  bool misses_promises = false;
 };
 
 // Errors of single runs only keep those from counting, unless the programs are not deterministic.

@@ -60,7 +60,7 @@ std::uint64_t CostOf(const sim::Report& report) {
 }
 
 bool IsAmongOthers(const Rate& rate, const Failure& failure) {
-  return std::ranges::count(rate.others(), failure.Name()) > 0;
+  return std::ranges::count(rate.others(), failure.Key()) > 0;
 }
 
 Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget) {
@@ -78,7 +78,7 @@ Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure
         if (RefutesFix(recorded, failure)) {
           rate.set_violated(rate.violated() + 1);
         } else if (failure && !IsAmongOthers(rate, *failure) && rate.others_size() < kMostOthers) {
-          rate.add_others(failure->Name());
+          rate.add_others(failure->Key());
         }
         return spent < budget.events && rate.runs() < (rate.violated() < kEnoughViolated ? kMostRuns : kUsualRuns);
       });

@@ -6,6 +6,7 @@
 #include "protocols/core/check.h"
 #include "scenarios/format/stored_search.h"
 #include "sim/programs/report.h"
+#include "sim/promise_counts.h"
 #include "tools/findings/seed_batches.h"
 #include "tools/findings/stored_signature.h"
 #include "tools/support/build_info.h"
@@ -56,7 +57,8 @@ std::uint64_t RunsToRepeat(std::uint64_t runs_of_search) {
 
 RepeatedSearches::Trial RepeatedSearches::TrialOf(const absl::StatusOr<sim::Report>& report) {
   if (!report.ok()) return {.cost = kEventsToBegin, .error = repeated_search::FirstLineOf(report.status())};
-  return {CostOf(*report), FailureOf(*report), report->violation ? "" : sim::programs::ReportOf(*report).unsupported};
+  return {CostOf(*report), FailureOf(*report), report->violation ? "" : sim::programs::ReportOf(*report).unsupported,
+          report->outcome == sim::Outcome::kHolds && report->promises && report->promises->acknowledged > 0};
 }
 
 std::uint64_t RepeatedSearches::runs_made() const {
@@ -79,6 +81,7 @@ absl::StatusOr<SearchCheck> RepeatedSearches::Check(const scenarios::LoadedSeed&
   const std::uint64_t first = seed.search->first_seed, found_at = first + seed.search->runs - 1;
   std::map<std::uint64_t, Trial>& known = trials_[repeated_search::KeyOf(*search)];
   // The seed that found the failure is the likeliest to find it again, so it trades places with the first one.
+  // That run is made even if nothing is left of the budget.
   const auto run = [&](std::uint64_t place) {
     const std::uint64_t own = place == first ? found_at : place == found_at ? first : place;
     const auto shared = known.find(own);
@@ -86,7 +89,6 @@ absl::StatusOr<SearchCheck> RepeatedSearches::Check(const scenarios::LoadedSeed&
   };
   SearchCheck check{.result = Result::kOutOfBudget, .needed = RunsToRepeat(seed.search->runs)};
   std::uint64_t spent = 0;
-  if (budget.events == 0) return check;
   RunFollowingSeeds(first - 1, budget, run, [&](const std::pair<std::uint64_t, Trial>& made) {
     const auto& [own, trial] = *known.insert(made).first;
     const bool is_back = IsFoundAgain(recorded, trial.failure);
@@ -94,6 +96,7 @@ absl::StatusOr<SearchCheck> RepeatedSearches::Check(const scenarios::LoadedSeed&
     ++check.runs;
     spent += trial.cost;
     if (is_back || (is_other && check.others == 0)) std::tie(check.seed, check.failure) = std::tie(own, trial.failure);
+    check.kept_promises += trial.keeps_promise ? 1 : 0;
     check.others += is_other ? 1 : 0;
     if (!trial.error.empty() && ++check.errors == 1) check.error = trial.error;
     if (check.runs == check.needed) check.result = Result::kClean;

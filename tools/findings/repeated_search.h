@@ -34,8 +34,9 @@ struct SearchCheck {
 
   Result result = Result::kAbsent;
   std::uint64_t needed = 0, runs = 0;
-  std::uint64_t others = 0;  // of those runs: they ended at another failure
-  std::uint64_t errors = 0;  // they could not run, or met a limit of the simulation
+  std::uint64_t others = 0;         // of those runs: they ended at another failure
+  std::uint64_t errors = 0;         // they could not run, or met a limit of the simulation
+  std::uint64_t kept_promises = 0;  // they held, with a change that was acknowledged before a fault
   // With kFoundAgain, the seed and the failure that returned. Otherwise those of the first other failure.
   std::uint64_t seed = 0;
   std::optional<Failure> failure{};
@@ -58,6 +59,7 @@ class RepeatedSearches {
     std::uint64_t cost = 0;
     std::optional<Failure> failure{};
     std::string error{};
+    bool keeps_promise = false;
   };
   static Trial TrialOf(const absl::StatusOr<sim::Report>& report);
 

@@ -55,6 +55,13 @@ bool RulesOutAFix(const sim::Report& report, const scenarios::Expected& expected
   return is_rejudged || (report.violation && report.known_gap.empty()) || !report.cut_short.empty();
 }
 
+// If the shrunk file tests nothing any more, its search must supply the evidence. Not every run of a swarm has a fault
+// that tests an acknowledged change.
+bool ReplacesRunsOfFile(const SearchCheck& search) {
+  constexpr std::uint64_t kDivisorOfTested = 4;
+  return search.result == SearchCheck::Result::kClean && search.kept_promises >= search.runs / kDivisorOfTested;
+}
+
 }  // namespace
 }  // namespace replays
 
@@ -88,14 +95,15 @@ absl::Status TryOtherSeeds(const Experiment& experiment, const scenarios::Loaded
   if (!fix.ok()) return fix.status();
   replayed.fix = *std::move(fix);
   replayed.has_unchanged_programs = !how.is_changed && ProgramsAreUnchanged(seed.platform, replayed.platform);
-  const bool holds = replayed.fix->result == FixCheck::Result::kFixed && !replayed.has_unchanged_programs;
-  if (holds) {
+  bool holds = replayed.fix->result == FixCheck::Result::kFixed && !replayed.has_unchanged_programs;
+  if (holds || (replayed.fix->misses_promises && seed.search && !replayed.has_unchanged_programs)) {
     RunBudget rest = how.budget;
     rest.events -= std::min(rest.events, replayed.fix->spent);
     absl::StatusOr<SearchCheck> search =
         searches.Check(seed, rest, [&](const SearchCheck& so_far) { how.progress(so_far.runs, so_far.needed); });
     if (!search.ok()) return search.status();
     replayed.search = *std::move(search);
+    holds = holds || replays::ReplacesRunsOfFile(*replayed.search);
   }
   replayed.outcome = replayed.IsFoundElsewhere() ? Outcome::kDiverged : holds ? Outcome::kFixed : Outcome::kUndecided;
   return absl::OkStatus();

@@ -50,6 +50,7 @@ Failure RecordedFailureOf(const faultline::scenarios::Expected& expected) {
                   StoredSignatureOf(expected),
                   {expected.failed_tests().begin(), expected.failed_tests().end()},
                   expected.assertion()};
+  failure.function = expected.function();
   failure.is_unreachable = failure.signature.starts_with("reaches the unreachable");
   if (failure.invariant != "assertions" || !failure.tests.empty() || !failure.assertion.empty()) return failure;
   absl::string_view rest = failure.signature;
@@ -70,6 +71,7 @@ Failure RecordedFailureOf(const scenarios::Expected& expected) {
   stored.set_signature(expected.signature);
   stored.mutable_failed_tests()->Add(expected.failed_tests.begin(), expected.failed_tests.end());
   stored.set_assertion(expected.assertion);
+  stored.set_function(expected.function);
   return RecordedFailureOf(stored);
 }
 

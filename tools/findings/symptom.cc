@@ -32,7 +32,7 @@ std::string SymptomOf(const scenarios::SeedFile& file) {
     return signature.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", signature);
   const std::string program = scenarios::NameOfProgram(cluster.programs(0)) +
                               (file.scenario().run().first_start() ? " in its first start" : "");
-  if (!signature.empty()) return absl::StrCat(program, ": ", failure.Name());
+  if (!signature.empty() || !failure.function.empty()) return absl::StrCat(program, ": ", failure.Name());
   return absl::StrCat(program, ": ", failure.IsWrongRead() ? "wrong read" : failure.invariant,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));
 }

@@ -95,7 +95,7 @@ std::string SearchText(const SearchCheck& check) {
     case SearchCheck::Result::kUnusable:
       return absl::StrCat("the search that found it cannot run", kLimit, ": ", check.error);
     case SearchCheck::Result::kFoundAgain:
-      return absl::StrCat("this file holds, but its search fails again with seed ", check.seed);
+      return absl::StrCat("this file no longer fails, but its search fails again with seed ", check.seed);
     case SearchCheck::Result::kOutOfBudget:
       text = absl::StrCat("the budget ended the search that found it after ", Grouped(check.runs), " of ",
                           Grouped(check.needed), " runs, without this failure; --max-events lets it go further");
@@ -105,8 +105,10 @@ std::string SearchText(const SearchCheck& check) {
       break;
   }
   if (check.others > 0) {
-    absl::StrAppend(&text, "; ", Grouped(check.others), " of those runs ended at another failure, first ",
-                    FailureText(*check.failure), " with seed ", check.seed);
+    absl::StrAppend(
+        &text, "; ", Grouped(check.others), " of those runs ended at another failure, first ",
+        FailureText(*check.failure) == check.failure->invariant ? check.failure->Name() : FailureText(*check.failure),
+        " with seed ", check.seed);
   }
   if (check.errors > 0)
     absl::StrAppend(&text, "; ", Grouped(check.errors), " of those runs tested nothing: ", check.error);
@@ -116,6 +118,8 @@ std::string SearchText(const SearchCheck& check) {
 std::string FailureText(const Failure& failure) {
   if (!failure.tests.empty()) return absl::StrCat(failure.invariant, " (the test ", failure.tests.front(), ")");
   if (!failure.assertion.empty()) return absl::StrCat(failure.invariant, " (\"", failure.assertion, "\")");
+  if (!failure.Condition().empty()) return absl::StrCat(failure.invariant, " (assert ", failure.Condition(), ")");
+  if (!failure.function.empty()) return absl::StrCat(failure.invariant, " (in ", failure.function, ")");
   return failure.invariant;
 }
 

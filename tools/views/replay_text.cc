@@ -121,7 +121,9 @@ std::string VerdictText(const scenarios::LoadedSeed& seed, const Replayed& repla
            (new_finding.empty() ? "" : "; the new finding is " + ShellQuoted(new_finding));
   }
   const std::string then = " now, violated " + FailureText(recorded) + " when recorded; ";
-  if (replayed.search) return "holds" + then + FixText(fix, seed) + "; " + SearchText(*replayed.search);
+  if (replayed.search)
+    return (replayed.outcome == Replayed::Outcome::kFixed ? "holds" : "inconclusive") + then + FixText(fix, seed) +
+           "; " + SearchText(*replayed.search);
   if (!replayed.has_unchanged_programs) return "inconclusive" + then + FixText(fix, seed);
   return absl::StrCat("inconclusive", then, "no other seed of ", Grouped(fix.seeds),
                       " shows it, but the programs are unchanged, so nothing has fixed it");
@@ -151,7 +153,9 @@ std::string ReplayLines(const Replayed& replayed, const std::string& explanation
     const std::uint64_t others = replayed.fix->violated + search.others;
     clauses.insert(
         clauses.begin(),
-        absl::StrCat("this run and ", Grouped(replayed.fix->held), " others hold",
+        absl::StrCat(replayed.fix->misses_promises
+                         ? Grouped(search.kept_promises) + " runs of its search keep their acknowledged changes"
+                         : "this run and " + Grouped(replayed.fix->held) + " others hold",
                      search.result == SearchCheck::Result::kClean ? ", and the search no longer finds it" : "",
                      others > 0 ? ", but " + Count(others, "run") + " had another failure" : ""));
   }

@@ -70,6 +70,15 @@ TEST_F(CrashesOfPrograms, EveryReportHasTheStack) {
   EXPECT_THAT(Read("page.html"), has_list);
 }
 
+TEST_F(CrashesOfPrograms, BadAddressesInTwoFunctionsAreTwoFindings) {
+  Write("t.sh",
+        "read id </proc/sys/kernel/random/uuid; case $id in [0-7]*) exec ./crasher WriteToNull; esac; exec ./crasher "
+        "CallNull");
+  EXPECT_THAT(Exits(1, "fuzz --keep-going --runs 20 --no-shrink -- sh t.sh"),
+              AllOf(NamesWithLine("WriteToNull"), NamesWithLine("CallNull")));
+  EXPECT_EQ(std::distance(std::filesystem::directory_iterator(Path("found/violations")), {}), 2);
+}
+
 // In both cases the violation comes seconds after the crash.
 TEST_F(CrashesOfPrograms, ACrashAfterARestartOrOfAChildKeepsItsPlace) {
   Server("exec /scenario/crasher WriteToNull again", "faults { kind: 'kill' at: '1s' lasts: '1s' }");

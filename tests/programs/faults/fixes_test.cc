@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_replace.h"
 #include "gmock/gmock.h"
+#include "scenarios/format/seed_file.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
 
@@ -71,6 +72,19 @@ TEST_F(FixOfPrograms, RefusingAChangeUnderAFaultIsAFixAndASlowerStartIsNot) {
   EXPECT_THAT(Replay(2, "a"), HasSubstr("no change was acknowledged before the end of the fault"));
   Build("a", "refuses write 0");
   EXPECT_THAT(Replay(2, "a"), HasSubstr("UNDECIDED"));
+}
+
+TEST_F(FixOfPrograms, TheSearchDecidesIfTheFixedServerPromisesNothingBeforeTheFault) {
+  Record();
+  scenarios::SeedFile file = *scenarios::ReadSeedFile(Path("a/tests/seeds/x.seed"));
+  file.mutable_windows(0)->set_when("SyncBegan");
+  Write("a/tests/seeds/x.seed", scenarios::PrintSeedFile(file));
+  Build("a", "correct");
+  const std::string replay = "replay --allow-programs --expect holds a/tests/seeds";
+  EXPECT_THAT(Exits(0, replay), ContainsRegex("FIXED .* runs of its search keep"));
+  Replay(2, "a");  // its budget ends the search
+  Build("a", "no_file_sync");
+  EXPECT_THAT(Exits(1, replay), HasSubstr("DIVERGED"));
 }
 
 TEST_F(FixOfPrograms, ASecondCheckoutNeverRunsTheFirstOnesProgram) {

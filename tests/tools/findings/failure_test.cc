@@ -40,6 +40,28 @@ TEST(Failures, AnotherCrashRefutesAFixOfTheFileButNotOfItsSearch) {
   EXPECT_FALSE(IsFoundAgain(recorded, other));
 }
 
+TEST(Failures, AnAssertIsKnownByItsCondition) {
+  const Failure recorded = Stored("t: /dev/t.cc:*: int main(): Assertion `stock==*' failed.");
+  for (const auto same : {IsRecorded, RefutesFix, IsFoundAgain}) {
+    EXPECT_TRUE(same(recorded, Stored("t: /ci/shop.cc:*: void Sell(): Assertion `stock == *' failed.")));
+    EXPECT_FALSE(same(recorded, Stored("t: /dev/t.cc:*: int main(): Assertion `seats==*' failed.")));
+  }
+}
+
+TEST(Failures, AFolderIsNoPartOfAMessage) {
+  EXPECT_TRUE(IsFoundAgain(Stored("/dev/log.cc:* a gap"), Stored("/ci/src/log.cc:* a gap")));
+  EXPECT_FALSE(IsFoundAgain(OfTests({"TestPay/empty"}), OfTests({"TestShip/empty"})));
+}
+
+TEST(Failures, ABadAddressIsKnownByItsFunction) {
+  const Failure recorded{.invariant = "no-crash", .signature = "listening", .function = "put"};
+  for (const auto same : {RefutesFix, IsFoundAgain}) {
+    EXPECT_TRUE(same(recorded, Failure{.invariant = "restart", .signature = "recovered", .function = "put"}));
+    EXPECT_TRUE(same(recorded, Failure{"no-crash", "listening"}));
+    EXPECT_FALSE(same(recorded, Failure{.invariant = "no-crash", .signature = "listening", .function = "get"}));
+  }
+}
+
 TEST(Failures, AnyWrongReadMayShowTheRecordedLossUnlessItIsAKnownGap) {
   const Failure recorded{"linearizability"};
   EXPECT_FALSE(IsRecorded(recorded, Failure{"durability"}));

@@ -111,6 +111,7 @@ TEST_F(SearchOfFix, FilesShareTheRunsAndABudgetEndsThem) {
   EXPECT_EQ(check("y.seed", UINT64_MAX, 1).runs, 200U);
   EXPECT_EQ(searches.runs_made(), 200U);
   EXPECT_EQ(check("x.seed", 20'000, 3).runs, brief.runs);
+  EXPECT_EQ(check("x.seed", 0, 1).runs, 1U);
 }
 
 TEST_F(SearchOfFix, AFileWhoseSearchOutlastsTheBudgetPasses) {
