@@ -45,10 +45,15 @@ bool Engine::IsDisabled() const {
   const auto runs = [this](std::uint32_t node) {
     return physics_.processes[node].up() && physics_.processes[node].pauses == 0;
   };
+  const auto refuses_all = [this](std::uint32_t node) {
+    return plan_->workload.clients == 0 && std::ranges::any_of(physics_.rejections[node], [](const Rejection& one) {
+             return one.chance.parts_per_billion == Ratio::kBillion;
+           });
+  };
   const auto reached_by = [&](std::uint32_t node, std::uint32_t begin, std::uint32_t end, std::uint32_t enough) {
     std::uint32_t reached = 0;
     for (std::uint32_t other = begin; other < end && reached < enough; ++other)
-      reached += (other >= node_count() || runs(other)) && network.Linked(node, other) ? 1 : 0;
+      reached += (other >= node_count() || runs(other)) && (other == node || network.Carries(node, other)) ? 1 : 0;
     return reached == enough;
   };
   const bool has_tiers = !physics_.tiers.empty();
@@ -61,7 +66,7 @@ bool Engine::IsDisabled() const {
   bool is_reached = !has_caller, has_majority = has_tiers || !plan_->elects;
   for (std::uint32_t node = first; node < end && !(is_reached && has_majority); ++node) {
     if (!runs(node)) continue;
-    is_reached = is_reached || reached_by(node, callers, network.endpoints(), 1);
+    is_reached = is_reached || (!refuses_all(node) && reached_by(node, callers, network.endpoints(), 1));
     has_majority = has_majority || reached_by(node, first, end, core::Majority(physics_.members));
   }
   return !is_reached || !has_majority;

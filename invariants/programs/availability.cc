@@ -19,11 +19,14 @@ struct Availability {
     if (f.succeeded * kBillion < f.required_per_billion * f.ended) {
       return Ruling::Broken(
           core::Texts(f.ended - f.succeeded, " of ", f.ended,
-                      " operations failed or timed out, which is more than expect.availability allows"));
+                      " operations failed or timed out, which is more than expect.availability allows",
+                      f.excused == 0 ? "" : core::Texts("; the start or a lost packet excuses another ", f.excused)));
     }
     if (has_time && f.available_per_billion < f.required_per_billion + f.unknown_per_billion) {
       return Ruling::Undecided(
-          "clients waited too long to show whether the cluster could serve; shorten workload.timeout");
+          "callers waited too long to show whether the cluster could serve; shorten workload.timeout, or the "
+          "exporter's "
+          "timeout and backoff");
     }
     if (has_time) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
     constexpr std::uint32_t kPerMille = 1'000'000;

@@ -1,7 +1,8 @@
 // Span delivery: the share of spans that applications drop, and that never arrive, is at most the scenario's limit.
 //
 // An application drops a span if its queue is full, if it gives up an export, or if it crashes. The span is no loss if
-// an attempt has reached the next hop, even after its sender stopped waiting.
+// an attempt has reached the next hop, even after its sender stopped waiting. If lost disks then destroy it, the
+// account of the run tells so afterwards.
 //
 // If the limit is zero, a span that was never sent ends the run at once. All else is checked at the end, since an
 // export may still be on its way. A large share of the early spans may also be a small share of all.
@@ -19,6 +20,7 @@
 #include "invariants/settle_time.h"
 #include "invariants/span_ledger.h"
 #include "invariants/span_set.h"
+#include "protocols/core/facts/account_facts.h"
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
@@ -37,8 +39,8 @@ constexpr std::uint32_t kAll = 1'000'000'000;
 
 struct SpanDelivery {
   static constexpr Traits kTraits = kOfHealedCore | kOfLosses;
-  using OptionalFacts =
-      std::variant<facts::SpanAccepted, facts::SpanAcknowledged, facts::SpanStored, facts::StoreEmptied>;
+  using OptionalFacts = std::variant<facts::SpanAccepted, facts::SpanAcknowledged, facts::SpanStored,
+                                     facts::StoreEmptied, facts::LossesCounted>;
 
   struct Drop {
     core::Fingerprint content;
@@ -101,6 +103,12 @@ struct SpanDelivery {
     if (limit.awaits_late_spans || unsettled.size() == before) return Ruling::Noted();
     return NoLossAllowed(unsettled[before], unsettled.size() - before);
   }
+  static Ruling On(core::NodeId /*nobody*/, const facts::LossesCounted& f) {
+    if (f.lost * kAll <= f.allowed_per_billion * f.emitted) return Ruling::Fine();
+    return Ruling::Broken(core::Texts(f.lost, " of ", f.emitted,
+                                      " spans were lost, also by the cluster; the scenario allows ",
+                                      core::FormatPartsPerBillion(f.allowed_per_billion)));
+  }
   std::vector<Ruling> AtEnd() const {
     std::vector<Ruling> rulings;
     if (emitted.Count() > 0) rulings.push_back(JudgeShare());
@@ -159,7 +167,7 @@ void TellDropped(Story& story, std::uint64_t emitted, std::uint64_t dropped) {
 void Accepted(Story& story) { TellDropped(story, 4, 2); }
 void Rejected(Story& story) { TellDropped(story, 4, 3); }
 REGISTER_INVARIANT("span-delivery", SpanDelivery,
-                   "the share of spans that applications drop, and that never arrive, is at most the scenario's limit",
+                   "the share of spans that applications drop or lost disks destroy is at most the scenario's limit",
                    "OTLP specification, failures (dropped data is counted), with the scenario's own limit",
                    facts::LossesAllowed, facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::Crashed);
 

@@ -244,8 +244,6 @@ void CheckFieldsOfMaelstrom(const Scenario& scenario, FieldReader& reader) {
   if (!expect.availability().empty() && HasPrograms(scenario) && workload.empty() &&
       !scenario.workload().has_client() && scenario.workload().urls().empty())
     reader.Problem("expect.availability", "needs workload.client, workload.urls or workload.maelstrom");
-  if (!expect.availability().empty() && !HasPrograms(scenario) && (scenario.has_traces() || scenario.swarm().tiers()))
-    reader.Problem("expect.availability", "needs clients; for collectors, expect.max_dropped limits the lost spans");
   if (workload == "broadcast" || workload == "g-set" || workload == "set") return;
   constexpr const char* kWantSet = "needs the Maelstrom workload broadcast or g-set";
   if (!expect.max_median_spread().empty()) reader.Problem("expect.max_median_spread", kWantSet);

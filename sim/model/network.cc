@@ -524,6 +524,14 @@ std::uint32_t Network::FindMessage(std::string_view name) const {
   return static_cast<std::uint32_t>(std::ranges::find(message_names_, name) - message_names_.begin());
 }
 
+bool Network::Carries(std::uint32_t a, std::uint32_t b) const {
+  return Linked(a, b) && std::ranges::none_of(active_, [&](std::uint32_t number) {
+           const Interference& one = interferences_[number];
+           return one.blocks && !one.message && one.links.Admits(ClassOf(a, b)) &&
+                  (one.links.Contains(a, b) || one.links.Contains(b, a));
+         });
+}
+
 void Network::WantSizes(std::uint32_t number) {
   CHECK(!interferences_[number].wants_sizes);
   interferences_[number].wants_sizes = true;

@@ -166,6 +166,7 @@ struct Interference {
   core::List<std::int64_t> memory;  // by link; empty unless Network::Remember was called
   bool wants_sizes = false;
   std::optional<std::uint32_t> message{};  // it affects only messages of this type; see Network::FindMessage
+  bool blocks = false;                     // it loses or holds every packet that it affects
 };
 
 class Network {
@@ -270,6 +271,8 @@ class Network {
   void Remember(std::uint32_t number) { interferences_[number].memory.resize(std::size_t{endpoints_} * endpoints_); }
   // From now on, the interference sees the sizes of packets.
   void WantSizes(std::uint32_t number);
+  // Tells the meter of outages that the interference lets no packet pass.
+  void NoteBlocking(std::uint32_t number) { interferences_[number].blocks = true; }
 
   std::uint32_t endpoints() const { return endpoints_; }
   std::uint32_t members() const { return members_; }
@@ -278,6 +281,8 @@ class Network {
   }
   // Whether the link between them is uncut in both directions.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
+  // Whether they are linked, and no interference blocks either direction.
+  [[nodiscard]] bool Carries(std::uint32_t a, std::uint32_t b) const;
   // Between two members, excluding the delays of faults.
   core::Duration LongestLatency() const;
   // Likewise on this link, with its base latency, as if it joined the most distant regions.

@@ -39,7 +39,7 @@ void Outages::Failed(std::uint32_t caller) {
   Caller& state = callers_[caller];
   if (!state.is_open) return;
   AddToSeries(caller);
-  has_failure_ |= IsProof(caller);
+  has_failure_ = true;
   state = {.pauses = state.pauses, .has_failed = IsProof(caller)};
 }
 
@@ -93,7 +93,10 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   CountUnion(std::move(proven));
   constexpr int kLongRest = 6;  // thresholds: more than three attempts with the default timeout take
   const core::Duration rest = std::min(now, storm_ends_) - std::min(served_at_, storm_ends_) - (in_storm_ - before);
-  if (has_fault_ && (has_failure_ || series_.failures > 0) && rest > kLongRest * rule_.threshold) unknown_ += rest;
+  const bool has_wait = has_failure_ || std::ranges::any_of(callers_, [&](const Caller& caller) {
+                          return caller.is_open && now - caller.asked_at > rule_.threshold;
+                        });
+  if (has_fault_ && has_wait && rest > kLongRest * rule_.threshold) unknown_ += rest;
 }
 
 void Outages::CountUnion(std::vector<Period> periods) {

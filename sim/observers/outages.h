@@ -6,13 +6,14 @@
 // * Several attempts in a row fail. The outage lasts from the start of the first to the start of the last, or to the
 //   next answer if that attempt follows closely.
 // * One attempt is served, but late.
-// * A caller waits or asks while faults have stopped or cut off too many nodes. The outage is that whole period.
+// * A caller waits or asks while faults have stopped or cut off too many nodes, or make all refuse. The outage is that
+//   whole period.
 //
 // An attempt proves nothing if a link lost its request or its answer by chance. For example, a caller asks at 1 s, 3 s
 // and 5 s in vain, and is served at 30 s. That is an outage from 1 s to 5 s, since nobody asked afterwards.
 //
 // If a caller is still unserved then, nobody knows whether the cluster could serve from 5 s to 30 s. After a fault has
-// begun, such a long rest of a gap is counted as unknown.
+// begun, such a long rest of a gap is counted as unknown. So is a wait for a lost packet, if no other caller asks.
 //
 // This class only observes: it affects neither the run's decisions nor the digest.
 #pragma once
@@ -50,9 +51,9 @@ class Outages {
     using Step = CallerUpdate::Step;
     const CallerUpdate update = CallerUpdateOf(f);
     if (update.relay) return;
-    if (update.step == Step::kServed || update.step == Step::kRefused) Served(caller, now);
+    if (update.step == Step::kServed) Served(caller, now);
     Caller& state = callers_[caller];
-    if (update.step == Step::kAbandoned) {
+    if (update.step == Step::kAbandoned || update.step == Step::kRefused) {
       Failed(caller);
       state.pauses = false;
     }
@@ -130,7 +131,7 @@ class Outages {
   std::vector<core::TrueTime> lost_at_;  // likewise
   core::TrueTime served_at_{};
   Series series_;
-  bool has_failure_ = false;  // since the last answer, of an attempt that chance does not explain
+  bool has_failure_ = false;  // since the last answer, also by chance
   bool has_fault_ = false;
   std::optional<core::TrueTime> disabled_since_;
   core::TrueTime enabled_at_{};

@@ -72,6 +72,13 @@ TEST_F(OutagesOfCallers, ALateAnswerIsAnOutageUnlessItsPacketWasLost) {
   EXPECT_EQ(At(40s).unserved, 2s);
 }
 
+TEST_F(OutagesOfCallers, ALongWaitForALostPacketMayHideAnOutage) {
+  Ask({0s});
+  outages.LostPacket(kCaller, kMember, TrueTime{0s});
+  EXPECT_EQ(At(20s).unserved, 0s);
+  EXPECT_EQ(At(20s).unknown, 20s);
+}
+
 TEST_F(OutagesOfCallers, AnAnswerToAnotherCallerEndsIt) {
   Ask({1s, 2s});
   Serve(2500ms, 2510ms, kOther);

@@ -8,6 +8,7 @@
 
 #include "absl/status/status.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -21,6 +22,9 @@ bool TakesRequests(const sim::Report& report);
 
 // Without those whose timeout a lost packet explains (sim/observers/outages.h).
 std::uint64_t EndedRequests(const sim::Report& report);
+
+// The limit and the shares of the storm, without counts of operations.
+facts::SuccessesCounted TimesOfService(const sim::Plan& plan, const sim::ServiceReport& service);
 
 // An observer of a run whose plan has the limit.
 class AvailabilityJudge {

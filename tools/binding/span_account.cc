@@ -6,6 +6,7 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/account_facts.h"
 #include "tools/binding/after_run.h"
+#include "tools/binding/availability.h"
 
 namespace tools {
 namespace {
@@ -55,6 +56,19 @@ void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
     if (report.violation && report.violation->monitor == invariant) report.violation->details.span = subject;
   };
   const sim::SpanCounts& spans = *report.spans;
+  // An exporter retries, so a failed attempt is no failed operation. Only the time counts.
+  if (plan.availability && report.service) {
+    facts::SuccessesCounted counted = TimesOfService(plan, *report.service);
+    counted.succeeded = counted.ended = spans.acknowledged;
+    judge("availability", counted, std::nullopt);
+  }
+  // Lost disks may excuse the protocol, but they do not lift the scenario's own limit.
+  const auto is_of_cluster = [](const auto& loss) { return loss.first.first == "cluster"; };
+  if (plan.max_dropped && plan.awaits_late_spans && !report.violation &&
+      std::ranges::any_of(spans.account->lost, is_of_cluster)) {
+    judge("span-delivery", facts::LossesCounted{spans.emitted, spans.lost, plan.max_dropped->parts_per_billion},
+          std::nullopt);
+  }
   if (const std::optional<sim::Ratio> limit = plan.max_partial_traces) {
     const sim::TraceCounts& traces = report.tiers ? report.tiers->traces : spans.fates;
     judge("partial-traces",

@@ -21,6 +21,7 @@ void IncidentTotals::Add(const sim::Report& report) {
   if (report.service && (TakesRequests(report) || report.spans)) {
     storm_microseconds += static_cast<std::uint64_t>(report.service->storm / std::chrono::microseconds(1));
     outage_microseconds += static_cast<std::uint64_t>(report.service->unserved / std::chrono::microseconds(1));
+    unknown_microseconds += static_cast<std::uint64_t>(report.service->unknown / std::chrono::microseconds(1));
     longest_outage = std::max(longest_outage, report.service->longest);
   }
   if (!report.measures) return;

@@ -24,6 +24,7 @@ struct IncidentTotals {
   std::optional<Detection> detection{};                           // unset: the protocol declares nobody dead
   std::uint64_t storm_microseconds = 0, outage_microseconds = 0;  // see sim/observers/outages.h
   core::Duration longest_outage{};
+  std::uint64_t unknown_microseconds = 0;
 
   // The run had RunExtras::has_measures.
   void Add(const sim::Report& report);

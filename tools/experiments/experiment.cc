@@ -209,7 +209,8 @@ absl::StatusOr<scenarios::LoadedScenario> Draw(const Experiment& experiment, std
   const Protocol& protocol = *experiment.protocol;
   // A protocol without collectors, or with a workload of its own, gets clients unless the scenario has traces.
   if ((!protocol.collect || !protocol.workload.empty()) && !open.has_traces()) open.mutable_workload();
-  if (!open.expect().availability().empty()) open.mutable_workload();  // the limit needs clients
+  // The limit is meant for clients, unless the scenario asks for collectors.
+  if (!open.expect().availability().empty() && !open.has_traces() && !open.swarm().tiers()) open.mutable_workload();
   scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
   if (is_compared) {
     for_swarm = {

@@ -314,6 +314,15 @@ void MarkFailedRequests(Story& story) {
     failed[(2 * part + 1) * failed.size() / (2 * kShown)]->proves = true;
 }
 
+// Exporters have no failed requests to show, so the faults in that time stand for them.
+void MarkLongestOutage(const sim::ServiceReport& service, Story& story) {
+  for (Line& line : story.lines) {
+    const bool is_change = line.kind == Kind::kFault || line.kind == Kind::kStop || line.kind == Kind::kStart;
+    line.proves |=
+        is_change && line.time >= service.longest_from && line.time <= service.longest_from + service.longest;
+  }
+}
+
 // The invariant has kept this mistake until the end of the run, so no breach has marked its fact.
 void MarkEarlyMistake(const core::Details& details, Story& story) {
   const auto is_mistake = [&](const Line& line) {
@@ -357,7 +366,10 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
   if (ending.tells_effects && ending.is_violation && ending.event == report.violation->event)
     AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
   Conclude(story, ending.event, report, history, seen);
-  if (ending.is_violation && report.violation->monitor == kAvailability) MarkFailedRequests(story);
+  if (ending.is_violation && report.violation->monitor == kAvailability) {
+    MarkFailedRequests(story);
+    if (report.spans) MarkLongestOutage(*report.service, story);
+  }
   if (ending.is_violation) {
     const core::Details& details = report.violation->details;
     if (details.cause_at && !details.nodes.empty()) MarkEarlyMistake(details, story);

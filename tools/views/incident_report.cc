@@ -35,8 +35,11 @@ std::vector<IncidentFigure> IncidentFigures(const IncidentTotals& totals) {
   const std::uint64_t mean = has_times ? detection.microseconds / detection.detected * kNanosecondsPerMicrosecond : 0;
   const auto longest = static_cast<std::uint64_t>(detection.longest.count());
   const std::uint64_t storm = totals.storm_microseconds;
-  const auto available = static_cast<std::uint64_t>(__uint128_t{storm - totals.outage_microseconds} * kMillion /
-                                                    std::max<std::uint64_t>(storm, 1));
+  const auto share_of_storm = [storm](std::uint64_t microseconds) {
+    return static_cast<std::uint64_t>(__uint128_t{microseconds} * kMillion / std::max<std::uint64_t>(storm, 1));
+  };
+  const std::uint64_t available = share_of_storm(storm - totals.outage_microseconds);
+  const std::uint64_t certain = share_of_storm(storm - totals.outage_microseconds - totals.unknown_microseconds);
   const auto outage = static_cast<std::uint64_t>(totals.longest_outage.count());
   return {{"elections", "elections", totals.elections.has_value(), totals.elections.value_or(0)},
           {"requests served", "availability_ppm", totals.ended > 0, share, MillionthsText},
@@ -46,7 +49,8 @@ std::vector<IncidentFigure> IncidentFigures(const IncidentTotals& totals) {
           {"mean time to detect", "mean_time_to_detect_ns", has_times, mean, NanosecondsText},
           {"longest time to detect", "longest_time_to_detect_ns", has_times, longest, NanosecondsText},
           {"available", "available_ppm", storm > 0, available, MillionthsText},
-          {"longest outage", "longest_outage_ns", storm > 0, outage, NanosecondsText}};
+          {"longest outage", "longest_outage_ns", storm > 0, outage, NanosecondsText},
+          {"available at least", "least_available_ppm", storm > 0, certain, MillionthsText}};
 }
 
 }  // namespace

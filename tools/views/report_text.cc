@@ -146,7 +146,10 @@ std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
   }
   if (!has_outage) return Label("available") + share + ", no outage" + start + "\n";
   const std::string outage = Seconds(s.longest) + " from " + Seconds(s.longest_from);
-  if (exporters) return Label("outage") + "no export was answered for " + outage + "; available " + share + "\n";
+  if (exporters) {
+    return Label("outage") + "no export was accepted for " + outage + "; available " +
+           (s.unknown > core::Duration{} ? "at most " : "") + share + "\n";
+  }
   return Label("available") + share + ", longest outage " + outage + start + "\n";
 }
 

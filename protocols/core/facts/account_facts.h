@@ -14,6 +14,13 @@ struct PartialTracesCounted {
   std::uint32_t allowed_per_billion{};
 };
 
+// Only if the cluster itself has lost spans.
+struct LossesCounted {
+  std::uint64_t emitted{};
+  std::uint64_t lost{};  // at any place
+  std::uint32_t allowed_per_billion{};
+};
+
 struct DuplicatesCounted {
   std::uint64_t arrived{};     // distinct spans
   std::uint64_t duplicated{};  // of those, the ones that arrived more often than they were emitted

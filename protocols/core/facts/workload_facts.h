@@ -49,6 +49,7 @@ struct SuccessesCounted {
   std::uint64_t required_per_billion = 0;
   std::uint32_t available_per_billion = 1'000'000'000;  // the share of the storm without an outage
   std::uint32_t unknown_per_billion = 0;                // of the storm: it counts as available, but nobody knows
+  std::uint64_t excused = 0;                            // failures that are no part of `ended`
 };
 
 }  // namespace facts

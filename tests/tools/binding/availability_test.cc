@@ -54,8 +54,10 @@ TEST_F(ExpectedAvailability, YieldsToAnEarlierViolation) {
 }
 
 TEST_F(ExpectedAvailability, NeverPassesUnjudged) {
-  Exits(3, "run flagship --set expect.availability=1%");
-  Exits(3, "run tier_swarm --set expect.availability=1%");
+  for (const std::string collectors : {"flagship", "tier_swarm"}) {
+    EXPECT_THAT(Exits(0, "run " + collectors + " --set expect.availability=1% --verbose"),
+                testing::ContainsRegex("availability +holds +[1-9]"));
+  }
   Exits(2, "run outage.txtpb --set run.max_events=500");
   Exits(
       0,

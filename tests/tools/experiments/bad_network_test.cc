@@ -89,6 +89,31 @@ TEST_F(BadNetwork, ClientsThatWaitThroughAFaultProveNoAvailability) {
   Exits(0, "run s.txtpb --set expect.availability=40%");
 }
 
+TEST_F(BadNetwork, EveryKindOfBlackoutCountsWholeForEveryProtocol) {
+  const std::string spans = "traces { generated { services: 10 every: '100ms' } } ";
+  const std::string clients = "workload { clients: 3 timeout: '30s' } ";
+  const std::string loss = "faults { kind: 'packet_loss' params { key: 'chance' value: '100%' }";
+  for (const std::string& blackout :
+       {spans + loss, clients + loss, spans + "faults { kind: 'clog'", clients + "faults { kind: 'clog'",
+        spans + "faults { kind: 'export_refusal'",
+        spans + "faults { kind: 'export_refusal' params { key: 'answer' value: 'permanent' }"}) {
+    Write("s.txtpb", "cluster { protocol: 'raft' network { loss: '2%' } } " + blackout +
+                         " at: '10s' lasts: '20s' targets: 'all' }");
+    const std::string json = Faultline("compare s.txtpb --protocols raft,gossip --seeds 1..2 --format json").out;
+    EXPECT_THAT(NumbersOf(json, "available_ppm"), AllOf(SizeIs(2), Each(AllOf(Gt(280'000), Lt(340'000))))) << blackout;
+    Exits(1, "run s.txtpb --set expect.availability=50%");
+  }
+}
+
+TEST_F(BadNetwork, CollectorsCanRequireAvailability) {
+  Write("s.txtpb",
+        "cluster { protocol: 'raft' } traces { generated { services: 10 every: '100ms' } } expect { availability: "
+        "'99%' }");
+  EXPECT_THAT(Exits(0, "run s.txtpb --verbose"), ContainsRegex("availability +holds"));
+  EXPECT_THAT(Faultline("run s.txtpb --verbose --set cluster.exports.loss=100%").out,
+              Not(ContainsRegex("availability +holds")));
+}
+
 TEST_F(BadNetwork, OneCollectorThatIsCutOffIsNoOutage) {
   Write(
       "s.txtpb",
@@ -291,6 +316,8 @@ TEST_F(BadNetwork, ANewDiskHidesNoLostSpan) {
               AllOf(HasSubstr("inconclusive"), HasSubstr("disks must be intact"), ContainsRegex("lost at cluster")));
   EXPECT_THAT(Faultline("fuzz s.txtpb --runs 3").out,
               AllOf(ContainsRegex("excused +3 runs"), HasSubstr("cluster.disk.budget")));
+  EXPECT_THAT(Exits(1, "run s.txtpb --set expect.max_dropped=0%"), HasSubstr("also by the cluster"));
+  EXPECT_THAT(Faultline("run s.txtpb --set expect.max_dropped=90%").out, Not(HasSubstr("VIOLATED")));
 }
 
 // --- large clusters ---
