@@ -15,7 +15,7 @@ enum class DiskModel : std::uint8_t { kOrdered, kExt4, kXfs, kPosix };
 inline constexpr std::array<std::string_view, 4> kDiskModelNames{"ordered", "ext4", "xfs", "posix"};
 
 // A seed file names the edition of its kernel, since a program takes another course if it finds a new facility.
-inline constexpr std::uint32_t kKernelEdition = 4;
+inline constexpr std::uint32_t kKernelEdition = 5;
 
 struct KernelPlan {
   DiskModel file_system = DiskModel::kExt4;
@@ -35,6 +35,9 @@ struct KernelPlan {
   [[nodiscard]] bool names_programs() const { return edition >= 3; }
   // Earlier editions show the real processor, and let the real kernel load programs and place their mappings.
   [[nodiscard]] bool is_portable() const { return edition >= 4; }
+  // Earlier editions ignore an image's users and stop signal, JUnit files and OTEL_EXPORTER_OTLP_TRACES_PROTOCOL.
+  // Their clients keep fewer keys for the final reads, and their backend's errors of gRPC are shorter.
+  [[nodiscard]] bool is_fifth_or_later() const { return edition >= 5; }
 };
 
 // The kernel of commit 92c520c9.

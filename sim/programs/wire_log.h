@@ -20,7 +20,7 @@ struct When {
   core::Duration time{};
 };
 
-// A request of HTTP or gRPC that its receiver has read.
+// A request of HTTP or gRPC whose header its receiver has read.
 struct WireCall {
   static constexpr std::uint64_t kSeveralMarkers = UINT64_MAX;
 
@@ -30,7 +30,7 @@ struct WireCall {
   core::Duration sent_by{};  // the sending process still ran at this time
   std::string method{}, path{};
   facts::TraceId trace{};
-  std::uint64_t parent = 0;  // 0: it has no valid traceparent
+  std::uint64_t parent = 0;  // 0: it has no valid context
   bool is_sampled = false;
   std::uint64_t marker = 0;  // 0: none
 
@@ -38,6 +38,7 @@ struct WireCall {
   std::string status{};            // "HTTP 200", "gRPC UNAVAILABLE"
   bool was_handled = false;        // false: the server's library may have answered before any handler ran
   bool sender_waits = true, receiver_works = true;
+  std::string foreign_header{};  // without a parent: the header of a context in an unknown format
 };
 
 struct WireExport {
@@ -86,6 +87,8 @@ struct WireLog {
   std::vector<WireSpan> spans;
   std::vector<std::vector<WireLife>> lives;                          // by node
   std::map<std::pair<std::uint32_t, std::uint32_t>, Unread> unread;  // by client and server
+  // For each connection of HTTP that became unreadable: its ends, and the path of its last call if it had one.
+  std::vector<WireCall> last_read;
 };
 
 // A span that exists, and that the backend lacks.

@@ -140,7 +140,7 @@ class WireTeller {
     request.peer = call.from;
     request.proves = place == subject_.call;
     request.remark = MarkerOf(place);
-    AddRemark(request, call.parent == 0 ? "no traceparent" : "parent " + services::SpanIdText(call.parent));
+    AddRemark(request, call.parent == 0 ? "no trace context" : "parent " + services::SpanIdText(call.parent));
     if (call.parent != 0 && !call.is_sampled) AddRemark(request, "not sampled");
     if (call.parent != 0 && scope_.traces.size() > 1) AddRemark(request, "trace " + core::Text(call.trace));
     if (!call.answered) return AddRemark(request, "never answered");
@@ -214,7 +214,7 @@ class WireTeller {
     if (is_of_client && call.parent != 0) row.id = std::exchange(row.parent, 0);
     if (call.answered) row.length = call.answered->time - call.read.time;
     row.fate = call.answered ? call.status : "never answered";
-    if (call.parent == 0) row.fate += "; no traceparent";
+    if (call.parent == 0) row.fate += "; no trace context";
     row.is_call = true;
     return row;
   }

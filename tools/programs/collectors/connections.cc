@@ -84,13 +84,27 @@ std::vector<OtlpReceiver> ReceiversOf(const ProgramsPlan& programs, const Connec
   return receivers;
 }
 
-// OpenTelemetry specification, "OpenTelemetry Protocol Exporter", "Configuration Options".
+// OpenTelemetry specification, "OpenTelemetry Protocol Exporter", "Configuration Options": a signal's own variable
+// takes precedence, and an empty one counts as unset.
+bool ExportsByGrpc(const ProgramsPlan& programs, const MachinePlan& machine) {
+  const auto value_of = [&](const std::string& name) {
+    std::string value;
+    for (const std::string& entry : machine.environment) {
+      if (entry.starts_with(name + "=")) value = entry.substr(name.size() + 1);
+    }
+    return value;
+  };
+  const std::string of_traces =
+      programs.machines.front().kernel.is_fifth_or_later() ? value_of("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") : "";
+  return (of_traces.empty() ? value_of("OTEL_EXPORTER_OTLP_PROTOCOL") : of_traces) == "grpc";
+}
+
 void SetEndpoint(const ProgramsPlan& programs, const Connections& connections, MachinePlan& machine) {
   const std::string variable = "OTEL_EXPORTER_OTLP_ENDPOINT=";
   const auto is_it = [&](const std::string& one) { return one.starts_with(variable); };
   const bool is_collector = machine.node < connections.collectors.size() && connections.collectors[machine.node];
   if (is_collector || std::ranges::any_of(machine.environment, is_it)) return;
-  const bool wants_grpc = std::ranges::count(machine.environment, "OTEL_EXPORTER_OTLP_PROTOCOL=grpc") > 0;
+  const bool wants_grpc = ExportsByGrpc(programs, machine);
   std::string host = "backend";
   std::uint16_t port = wants_grpc ? otlp::kGrpcPort : otlp::kHttpPort;
   if (!connections.receivers.empty() &&
@@ -114,6 +128,13 @@ void SetEndpoints(const Connections& connections, ProgramsPlan& programs) {
 }
 
 }  // namespace
+
+std::vector<bool> Connections::TakersOfOtlp() const {
+  std::vector<bool> takers(collectors.size() + 1, true);
+  for (std::uint32_t node = 0; node < collectors.size(); ++node)
+    takers[node] = collectors[node] || std::ranges::count(receivers, node, &OtlpReceiver::node) > 0;
+  return takers;
+}
 
 Connections Connect(sim::Plan& plan) {
   const auto programs = std::make_shared<ProgramsPlan>(*plan.programs);

@@ -18,6 +18,9 @@ struct Connections {
   std::vector<std::uint16_t> backend_ports;
   std::vector<sim::Note> notes;
   core::Duration wait{};  // for which the Collectors may hold a span, one after another
+
+  // For each member and the backend: whether it is a Collector, has an `otlp_port` or is the backend.
+  [[nodiscard]] std::vector<bool> TakersOfOtlp() const;
 };
 
 // Adds the backend to the plan. It gets each host name that a Collector exports to, and that no node has.

@@ -95,7 +95,8 @@ class PipelineWorkload final : public Workload {
     pipeline_.evidence = &setup.evidence;
     pipeline_.calls_roll = AllMembersHeal(plan_);
     setup.nodes = pipeline_.nodes;
-    setup.wire = std::make_unique<wire::Recorder>(setup.nodes);
+    setup.wire = std::make_unique<wire::Recorder>(setup.nodes, connections_.TakersOfOtlp());
+    pipeline_.has_short_details = !plan_.programs->machines.front().kernel.is_fifth_or_later();
     pipeline_.wire = setup.wire.get();
     setup.Announces<facts::SpanEmitted, facts::SpanDropped, facts::SpanConfirmed, facts::ExporterLevel,
                     facts::SpanStored, facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied,

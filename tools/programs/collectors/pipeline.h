@@ -43,6 +43,7 @@ struct Pipeline {
   SentSpans sent;
   EvidenceLog* evidence = nullptr;
   bool calls_roll = false;
+  bool has_short_details = false;  // see otlp::Result
 
   // For the report's notes.
   std::map<Trouble, std::string> troubles;  // the first of each kind

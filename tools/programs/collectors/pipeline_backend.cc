@@ -123,7 +123,7 @@ class OtlpBackend final : public PipelineEnd {
     // OTLP, "OTLP/HTTP Throttling": either status may ask for a delay. Some SDKs know only 503.
     const bool says_429 = !pipeline_.traffic && refusal.retry_after > core::Duration{} && !grpc::IsGrpc(request);
     const http::Status status = says_429 ? http::kTooManyRequests : http::kUnavailable;
-    if (!refusal.permanent) return {0, http::Error{status, why}, refusal.retry_after};
+    if (!refusal.permanent) return {0, http::Error{status, why}, refusal.retry_after, pipeline_.has_short_details};
     for (const SentSpans::Match& match : matches) {
       for (const core::Fingerprint& content : match.originals) host_.Announce(facts::SpanRefused{content});
     }

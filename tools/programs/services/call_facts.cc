@@ -88,6 +88,7 @@ class CallSupplier {
     const std::vector<const WireCall*> causes =
         served == served_.end() ? std::vector<const WireCall*>() : served->second;
     findings_.marked_calls += causes.empty() ? 0 : 1;
+    if (!call.foreign_header.empty()) return;  // the audit doubts it
     if (call.parent == 0) return SupplyBareCall(call, causes);
     if (index_.OwnerOf(call) != call.from) return SupplyPassedOn(call);
     // Trace SDK, "Sampling": a span is exported only if its flag is set.

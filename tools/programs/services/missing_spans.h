@@ -3,7 +3,7 @@
 // Four things show that a span exists:
 //
 //   an export has it                      its last holder is the last node that acknowledged it
-//   a sampled traceparent names it        the first sender of that header has made it
+//   a sampled context names it            the first sender of that header has made it
 //   a sampled call was answered           its receiver has made one, if that traces the route
 //   another span names it as its parent
 //

@@ -41,6 +41,7 @@ class Auditor {
     }
     for (const auto& [route, calls] : untraced_) ExplainUntraced(route, calls);
     for (const auto& [ends, unread] : log_.unread) CountUnread(ends.first, ends.second, unread);
+    for (const WireCall& call : log_.last_read) DoubtRestOfConnection(call);
     for (auto& [id, spans] : missing_) audit_.missing.insert(audit_.missing.end(), spans.begin(), spans.end());
     std::ranges::stable_sort(audit_.missing, {}, &MissingSpan::since);
     for (auto& [programs, row] : rows_) {
@@ -75,6 +76,7 @@ class Auditor {
     CallCounts& row = RowOf(call.from, call.to);
     ++row.calls;
     if (IsService(call.from) && IsService(call.to)) pairs_of_services_.emplace(row.from, row.to);
+    if (!call.foreign_header.empty()) DoubtForeignContext(call);
     if (call.answered && !call.was_handled && call.is_sampled && !circumstances_.IsExempt(call)) CountRejection(place);
     ++(circumstances_.IsExempt(call) ? row.exempt
        : call.parent == 0            ? row.without_context
@@ -194,6 +196,22 @@ class Auditor {
     }
   }
 
+  void DoubtRestOfConnection(const WireCall& last) {
+    if (!IsService(last.to) || circumstances_.IsExempt(last)) return;
+    const std::string receiver = circumstances_.ProgramOf(last.to);
+    audit_.doubt = absl::StrCat(
+        "a connection from ", circumstances_.ProgramOf(last.from), " to ", receiver,
+        " began as HTTP, and could not be read", last.path.empty() ? "" : " after the call of " + last.path,
+        "; if it hides no traced calls, as a WebSocket does not, add traces { exempt: \"", receiver, last.path, "\" }");
+  }
+
+  void DoubtForeignContext(const WireCall& call) {
+    if (!index_.IsMember(call.from) || !IsService(call.to) || circumstances_.IsExempt(call)) return;
+    audit_.doubt =
+        absl::StrCat(circumstances_.ProgramOf(call.from), " passes its context in the header ", call.foreign_header,
+                     ", which faultline does not read; add tracecontext to OTEL_PROPAGATORS in this scenario");
+  }
+
   [[nodiscard]] std::string WhyNoEvidence() const {
     const bool has_calls = std::ranges::any_of(audit_.calls, &CallCounts::calls);
     if (audit_.judged_calls == 0 && tls_connections_ > 0)
@@ -204,7 +222,7 @@ class Auditor {
     if (std::ranges::none_of(log_.spans, [](const WireSpan& span) { return span.stored.has_value(); }))
       return "no span reached the backend";
     if (audit_.judged_calls > 0 || !audit_.doubt.empty()) return "";
-    return "no call could be checked: none had a sampled traceparent and a span in its receiver";
+    return "no call could be checked: none had a sampled context and a span in its receiver";
   }
 
   // Two traced services must pass a context in some call. Otherwise every trace breaks between them, and no span shows
@@ -214,7 +232,7 @@ class Auditor {
       const bool lacks_context = row.without_context > 0 && row.without_context + row.exempt == row.calls;
       if (!lacks_context || !pairs_of_services_.contains({row.from, row.to})) continue;
       return absl::StrCat(row.from, " made ", tools::Count(row.without_context, "call"), " to ", row.to,
-                          ", and none had a traceparent, although both export spans; if that is intended, add ",
+                          ", and none had a trace context, although both export spans; if that is intended, add ",
                           "traces { exempt: \"", row.to, "\" }, or exempt the paths of those calls");
     }
     return "";

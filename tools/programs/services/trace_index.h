@@ -20,7 +20,7 @@ struct Trace {
   core::Duration first = core::Duration::max();  // when a call or an export of it was first read
   std::map<std::uint64_t, std::uint32_t> by_id;
   std::multimap<std::uint64_t, std::uint32_t> by_parent;
-  // The first call whose traceparent names that span. Its sender has the span, and later senders only pass it on.
+  // The first call whose context names that span. Its sender has the span, and later senders only pass it on.
   std::map<std::uint64_t, std::uint32_t> naming;
 };
 

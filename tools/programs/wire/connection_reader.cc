@@ -13,16 +13,14 @@ void ConnectionReader::Read(Side sender, std::string_view bytes, Sightings& seen
   InputOf(sender) += bytes;
   if (protocol_ == Protocol::kUnknown) Recognise();
   if (http1_ && !(ReadRequests(seen) && ReadAnswers(seen))) GiveUp();
-  for (const Side side : {Side::kClient, Side::kServer}) {
-    if (http2_ && !http2_->Read(side, InputOf(side), seen)) GiveUp();
-  }
+  if (http2_ && !ReadHttp2(seen)) GiveUp();
 }
 
 // A server of HTTP/2 may speak first, but only a little.
 void ConnectionReader::Recognise() {
   std::string& first = InputOf(Side::kClient);
   if (first.starts_with(http2::kPreface)) {
-    first.erase(0, http2::kPreface.size());
+    began_as_http_ = awaits_preface_ = true;
     protocol_ = Protocol::kHttp2;
     http2_ = std::make_unique<Http2Reader>();
   } else if (http2::kPreface.starts_with(first)) {
@@ -35,10 +33,26 @@ void ConnectionReader::Recognise() {
   }
 }
 
+bool ConnectionReader::ReadHttp2(Sightings& seen) {
+  std::string& of_client = InputOf(Side::kClient);
+  if (awaits_preface_ && of_client.starts_with(http2::kPreface)) {
+    of_client.erase(0, http2::kPreface.size());
+    awaits_preface_ = false;
+  }
+  const bool is_readable =
+      awaits_preface_ ? http2::kPreface.starts_with(of_client) : http2_->Read(Side::kClient, of_client, seen);
+  return is_readable && http2_->Read(Side::kServer, InputOf(Side::kServer), seen);
+}
+
 bool ConnectionReader::ReadRequests(Sightings& seen) {
   while (std::optional<http::Message> request = http1_->requests.Read(InputOf(Side::kClient))) {
+    http1_->is_header_reported = false;
     if (!std::exchange(http1_->is_reported, false)) ReportRequest(*std::move(request), seen);
   }
+  if (const http::Message* const request = http1_->requests.unfinished();
+      request != nullptr && !std::exchange(http1_->is_header_reported, true))
+    seen.push_back(HeaderOf(http1_->asked, *request));
+  began_as_http_ = http1_->requests.is_http();
   return !http1_->requests.error() && http1_->unanswered.size() <= kMostOpenExchanges;
 }
 
@@ -48,9 +62,21 @@ bool ConnectionReader::ReadAnswers(Sightings& seen) {
     if (!http1_->unanswered.empty() && http1_->unanswered.front()) http1_->answers.ExpectNoBody();
     std::optional<http::Message> answer = http1_->answers.Read(InputOf(Side::kServer));
     if (!answer) break;
+    if (answer->status == http::kSwitchingProtocols) return SwitchProtocol(*answer);
     ReportAnswer(*std::move(answer), seen);
   }
   return !http1_->answers.error();
+}
+
+// RFC 9110 §7.8. The request that asked for HTTP/2 gets its answer there. Any other protocol is unreadable.
+bool ConnectionReader::SwitchProtocol(const http::Message& answer) {
+  if (!answer.Lists("upgrade", "h2c") || http1_->unanswered.size() != 1 || http1_->requests.unfinished() != nullptr)
+    return false;
+  http2_ = Http2Reader::AfterUpgrade(http1_->asked - 1);
+  http1_.reset();
+  protocol_ = Protocol::kHttp2;
+  awaits_preface_ = true;
+  return true;
 }
 
 void ConnectionReader::ReportRequest(http::Message request, Sightings& seen) {

@@ -15,11 +15,18 @@ inline constexpr std::size_t kLongestAnswer = std::size_t{64} << 10;
 inline constexpr std::size_t kMostOpenExchanges = 4096;  // of one connection
 
 struct Sighting {
-  enum class Kind : std::uint8_t { kRequest, kAnswer, kReset };
+  // A server may act on a header before it reads the body. So kHeader precedes a kRequest whose body comes later.
+  enum class Kind : std::uint8_t { kHeader, kRequest, kAnswer, kReset };
   Kind kind{};
   std::uint64_t exchange = 0;  // unique in its connection; its request comes first
   http::Message message{};
 };
 using Sightings = std::vector<Sighting>;
+
+inline Sighting HeaderOf(std::uint64_t exchange, const http::Message& request) {
+  return {Sighting::Kind::kHeader,
+          exchange,
+          {.method = request.method, .target = request.target, .fields = request.fields}};
+}
 
 }  // namespace tools::programs::wire

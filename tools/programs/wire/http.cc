@@ -23,13 +23,6 @@ std::string_view TakeUntil(char separator, std::string_view& text) {
 
 std::string Lower(std::string_view text) { return absl::AsciiStrToLower(std::string(text)); }
 
-bool Lists(std::string_view list, std::string_view token) {
-  while (!list.empty()) {
-    if (Lower(Trimmed(TakeUntil(',', list))) == token) return true;
-  }
-  return false;
-}
-
 std::optional<std::size_t> NumberIn(std::string_view digits, int base) {
   std::size_t number = 0;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), number, base);
@@ -47,6 +40,13 @@ std::string Compose(std::string start, std::string_view fields, std::string_view
 std::string_view Message::Field(const std::string& name) const {
   const auto found = fields.find(name);
   return found == fields.end() ? std::string_view() : found->second;
+}
+
+bool Message::Lists(const std::string& name, std::string_view token) const {
+  for (std::string_view list = Field(name); !list.empty();) {
+    if (Lower(Trimmed(TakeUntil(',', list))) == token) return true;
+  }
+  return false;
 }
 
 std::optional<Message> Reader::Read(std::string& input) {
@@ -123,6 +123,7 @@ void Reader::OnStartLine(std::string_view line) {
   if (version != "HTTP/1.1" && version != "HTTP/1.0") return Fail(kBadRequest, "the message is not HTTP/1");
   message_.closes = version == "HTTP/1.0";
   part_ = Part::kFields;
+  is_http_ = true;
   if (kind_ == Of::kRequests) {
     message_.method = first;
     message_.target = second;
@@ -143,11 +144,12 @@ void Reader::OnField(std::string_view line) {
 
 // §6.3, in its order.
 void Reader::BeginBody() {
-  message_.closes |= Lists(message_.Field("connection"), "close");
-  expects_ = Lists(message_.Field("expect"), "100-continue");
+  message_.closes |= message_.Lists("connection", "close");
+  expects_ = message_.Lists("expect", "100-continue");
   const bool has_length = message_.fields.contains("content-length");
   part_ = Part::kDone;
-  if (message_.status == kNoContent || message_.status == kNotModified) return void(is_bodiless_ = false);
+  if (message_.status == kSwitchingProtocols || message_.status == kNoContent || message_.status == kNotModified)
+    return void(is_bodiless_ = false);
   if (kind_ == Of::kResponses && message_.status < kOk) {
     Finish();
   } else if (std::exchange(is_bodiless_, false)) {

@@ -11,6 +11,7 @@
 namespace tools::programs::http {
 
 enum Status : int {
+  kSwitchingProtocols = 101,
   kOk = 200,
   kNoContent = 204,
   kNotModified = 304,
@@ -37,6 +38,8 @@ struct Message {
 
   // Empty if the field is absent.
   [[nodiscard]] std::string_view Field(const std::string& name) const;
+  // Whether that field lists the token, which is in lower case.
+  [[nodiscard]] bool Lists(const std::string& name, std::string_view token) const;
 };
 
 struct Error {
@@ -55,7 +58,8 @@ class Reader {
   Reader(Of kind, std::size_t max_body, Excess excess = Excess::kFails)
       : kind_(kind), max_body_(max_body), excess_(excess) {}
 
-  // Consumes `input` up to the end of the next message, and returns that message once it is whole. Skips 1xx responses.
+  // Consumes `input` up to the end of the next message, and returns that message once it is whole. Skips 1xx responses
+  // other than 101, after which the input is no longer HTTP/1.
   std::optional<Message> Read(std::string& input);
   // The peer has closed the connection, which ends a response that states no length.
   std::optional<Message> End();
@@ -65,6 +69,8 @@ class Reader {
   void ExpectNoBody() { is_bodiless_ = true; }
   // True once for a request whose sender waits for "100 Continue" (RFC 9110 §10.1.1).
   bool TakeExpectation();
+  // The input began with the start line of a message.
+  [[nodiscard]] bool is_http() const { return is_http_; }
   // After an error the connection is unusable.
   [[nodiscard]] const std::optional<Error>& error() const { return error_; }
 
@@ -91,6 +97,7 @@ class Reader {
   std::size_t left_ = 0;        // of the body or chunk
   bool expects_ = false;
   bool is_bodiless_ = false;
+  bool is_http_ = false;
   std::optional<Error> error_;
 };
 

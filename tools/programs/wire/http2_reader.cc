@@ -33,6 +33,13 @@ bool Strip(std::uint8_t type, std::uint8_t flags, std::string_view& payload) {
 
 }  // namespace
 
+std::unique_ptr<Http2Reader> Http2Reader::AfterUpgrade(std::uint64_t last_exchange) {
+  auto reader = std::make_unique<Http2Reader>();
+  reader->first_exchange_ = last_exchange;
+  reader->streams_[reader->last_stream_ = 1].is_reported = true;
+  return reader;
+}
+
 bool Http2Reader::Read(Side sender, std::string& input, Sightings& seen) {
   std::string_view rest = input;
   while (rest.size() >= kFrameHead && rest.size() >= kFrameHead + BigEndian(rest.substr(0, 3))) {
@@ -75,6 +82,8 @@ bool Http2Reader::OnFields(Side sender, const Frame& frame, Sightings& seen) {
   if (message.method.empty() && message.status < http::kOk) {
     fields.body = std::move(message.body);
     message = std::move(fields);
+    if (sender == Side::kClient && !ends && !stream->second.is_reported)
+      seen.push_back(HeaderOf(ExchangeOf(stream), message));
   } else if (ends) {
     message.fields.merge(fields.fields);
   }
@@ -99,14 +108,14 @@ void Http2Reader::ReportRequest(Streams::iterator stream, Sightings& seen) {
   if (std::exchange(stream->second.is_reported, true)) return;
   CHECK(body_bytes_ >= stream->second.request.body.size());
   body_bytes_ -= stream->second.request.body.size();
-  seen.push_back({Sighting::Kind::kRequest, stream->first, std::exchange(stream->second.request, {})});
+  seen.push_back({Sighting::Kind::kRequest, ExchangeOf(stream), std::exchange(stream->second.request, {})});
 }
 
 void Http2Reader::End(Streams::iterator stream, Sighting::Kind kind, Sightings& seen) {
   ReportRequest(stream, seen);
   CHECK(body_bytes_ >= stream->second.answer.body.size());
   body_bytes_ -= stream->second.answer.body.size();
-  seen.push_back({kind, stream->first, std::move(stream->second.answer)});
+  seen.push_back({kind, ExchangeOf(stream), std::move(stream->second.answer)});
   streams_.erase(stream);
 }
 

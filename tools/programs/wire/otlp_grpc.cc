@@ -21,7 +21,7 @@ constexpr const char* kContentType = "application/grpc";
 constexpr const char* kRetryInfo = "type.googleapis.com/google.rpc.RetryInfo";
 constexpr std::size_t kPrefixBytes = 5;  // a flag for compression, and the length
 // The fields of google.rpc.Status, Any, RetryInfo and Duration.
-constexpr int kCodeField = 1, kDetailsField = 3, kTypeField = 1, kValueField = 2, kDelayField = 1;
+constexpr int kCodeField = 1, kMessageField = 2, kDetailsField = 3, kTypeField = 1, kValueField = 2, kDelayField = 1;
 constexpr int kSecondsField = 1, kNanosecondsField = 2;
 
 std::string Framed(std::string_view payload) {
@@ -43,7 +43,8 @@ std::string Serialized(const UnknownFieldSet& fields) {
   return bytes;
 }
 
-std::string StatusWithDelay(absl::StatusCode code, core::Duration delay) {
+// gRPC for Go takes an error's message from these details, and not from grpc-message.
+std::string StatusWithDelay(absl::StatusCode code, const std::string& message, core::Duration delay) {
   constexpr std::chrono::seconds kSecond(1);
   UnknownFieldSet duration, info, any, status;
   duration.AddVarint(kSecondsField, static_cast<std::uint64_t>(delay / kSecond));
@@ -52,6 +53,7 @@ std::string StatusWithDelay(absl::StatusCode code, core::Duration delay) {
   any.AddLengthDelimited(kTypeField, std::string(kRetryInfo));
   any.AddLengthDelimited(kValueField, Serialized(info));
   status.AddVarint(kCodeField, static_cast<std::uint64_t>(code));
+  if (!message.empty()) status.AddLengthDelimited(kMessageField, message);
   status.AddLengthDelimited(kDetailsField, Serialized(any));
   return Serialized(status);
 }
@@ -112,14 +114,16 @@ http2::Outgoing Success(std::string_view payload) {
   return {{{":status", "200"}, {"content-type", kContentType}}, Framed(payload), {{"grpc-status", "0"}}};
 }
 
-http2::Outgoing Failure(const http::Error& error, core::Duration retry_after) {
+http2::Outgoing Failure(const http::Error& error, core::Duration retry_after, bool has_short_details) {
   const absl::StatusCode code = CodeFor(error.status);
   http2::Outgoing failure{{{":status", "200"},
                            {"content-type", kContentType},
                            {"grpc-status", std::to_string(static_cast<int>(code))},
                            {"grpc-message", absl::StrReplaceAll(error.text, {{"%", "%25"}})}}};
   if (retry_after > core::Duration{})
-    failure.fields.emplace_back("grpc-status-details-bin", absl::Base64Escape(StatusWithDelay(code, retry_after)));
+    failure.fields.emplace_back(
+        "grpc-status-details-bin",
+        absl::Base64Escape(StatusWithDelay(code, has_short_details ? "" : error.text, retry_after)));
   return failure;
 }
 

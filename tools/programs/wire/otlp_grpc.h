@@ -28,7 +28,7 @@ std::optional<core::Duration> RetryDelayOf(const http::Message& response);
 
 http2::Outgoing Request(std::string_view host, std::string_view payload);
 http2::Outgoing Success(std::string_view payload);
-http2::Outgoing Failure(const http::Error& error, core::Duration retry_after);
+http2::Outgoing Failure(const http::Error& error, core::Duration retry_after, bool has_short_details);
 
 // The last field of that number in a Protobuf message. Nothing: it has none of that type, or is malformed.
 std::optional<std::string> BytesField(const std::string& message, int number);

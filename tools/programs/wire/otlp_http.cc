@@ -107,6 +107,25 @@ Answer AnswerOfError(absl::StatusCode code, const http::Message& response) {
 
 std::string PathOfRequest(const http::Message& request) { return request.target.substr(0, request.target.find('?')); }
 
+// Of "resourceSpans", "resource_logs" and so on.
+bool HasResourcesInJson(const std::string& body) {
+  constexpr std::array<std::string_view, 6> kKeys{"resourceSpans",  "resourceMetrics",  "resourceLogs",
+                                                  "resource_spans", "resource_metrics", "resource_logs"};
+  tracing::JsonReader in(body, "request");
+  in.BeginObject();
+  for (auto key = in.NextKey(); key; key = in.NextKey()) {
+    if (std::ranges::count(kKeys, *key) > 0) return true;
+    in.Skip();
+  }
+  return false;
+}
+
+// The requests of all three signals list resources in field 1, and those list scopes in field 2.
+bool HasResourcesInProtobuf(const std::string& body) {
+  constexpr int kResourcesField = 1, kScopesField = 2;
+  return body.empty() || grpc::BytesField(grpc::BytesField(body, kResourcesField).value_or(""), kScopesField);
+}
+
 std::string FieldsOfResponse(const http::Message& request) {
   const std::string type(IsJson(request) ? kJson : kProtobuf);
   return "Content-Type: " + type + (request.closes ? "\r\nConnection: close\r\n" : "\r\n");
@@ -166,6 +185,18 @@ Signal SignalOf(const http::Message& request) {
   return is_other ? Signal::kOther : Signal::kNone;
 }
 
+bool HasHeaderOfExport(const http::Message& request) {
+  return SignalOf(request) != Signal::kNone && request.method == "POST" &&
+         (grpc::IsGrpc(request) || tracing::otlp_http::CheckType(TokenOf(request, "content-type")).ok());
+}
+
+bool HasBodyOfExport(const http::Message& request) {
+  if (grpc::IsGrpc(request)) return true;  // its path names the method
+  if (request.is_cut) return request.body.size() >= tracing::Batch::kMaxBytes;
+  const absl::StatusOr<std::string> body = UnpackedBody(request, tracing::Batch::kMaxBytes);
+  return !body.ok() || (IsJson(request) ? HasResourcesInJson(*body) : HasResourcesInProtobuf(*body));
+}
+
 std::variant<tracing::Batch, http::Error> ReadExport(const http::Message& request) {
   const std::string path = PathOfRequest(request);
   if (SignalOf(request) == Signal::kNone)
@@ -201,7 +232,7 @@ std::string WriteResult(const http::Message& request, const Result& result) {
 
 http2::Outgoing WriteHttp2Result(const http::Message& request, const Result& result) {
   if (grpc::IsGrpc(request)) {
-    return result.error ? grpc::Failure(*result.error, result.retry_after)
+    return result.error ? grpc::Failure(*result.error, result.retry_after, result.has_short_details)
                         : grpc::Success(tracing::SuccessBody(tracing::OtlpEncoding::kProtobuf, result.rejected));
   }
   std::string text = WriteResult(request, result);

@@ -49,6 +49,11 @@ std::string WhyOtherCompression(const http::Message& request);
 enum class Signal : std::uint8_t { kNone, kTraces, kOther };
 Signal SignalOf(const http::Message& request);
 
+// A service may have a route such as /api/v1/logs. An export also has the method and the content type of OTLP, and
+// the body of a request for its signal. A body that cannot be unpacked may be one.
+bool HasHeaderOfExport(const http::Message& request);
+bool HasBodyOfExport(const http::Message& request);
+
 // Metrics and logs give an empty batch, so that a configuration may export them too.
 std::variant<tracing::Batch, http::Error> ReadExport(const http::Message& request);
 
@@ -60,6 +65,7 @@ struct Result {
   std::uint64_t rejected = 0;
   std::optional<http::Error> error{};
   core::Duration retry_after{};
+  bool has_short_details = false;  // the details of gRPC lack the message, as in seed files from before 0.4.0
 };
 std::string WriteResult(const http::Message& request, const Result& result);
 http2::Outgoing WriteHttp2Result(const http::Message& request, const Result& result);

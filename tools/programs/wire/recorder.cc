@@ -8,10 +8,10 @@
 
 #include "protocols/core/check.h"
 #include "protocols/tracing/otlp.h"
-#include "protocols/tracing/trace_context.h"
 #include "tools/programs/console.h"
 #include "tools/programs/wire/otlp_grpc.h"
 #include "tools/programs/wire/otlp_http.h"
+#include "tools/programs/wire/propagation.h"
 
 namespace tools::programs::wire {
 namespace {
@@ -112,7 +112,11 @@ void Recorder::OnRead(const Place& place, const sim::programs::StreamEnd& end, s
   Note(place, connection);
   if (reader.protocol() == before) return;
   if (reader.protocol() == Protocol::kTls) ++log_.unread[{connection.client, connection.server}].tls;
-  if (reader.protocol() == Protocol::kUnreadable) ++log_.unread[{connection.client, connection.server}].other;
+  if (reader.protocol() != Protocol::kUnreadable) return;
+  ++log_.unread[{connection.client, connection.server}].other;
+  if (reader.began_as_http())
+    log_.last_read.push_back(
+        {.from = connection.client, .to = connection.server, .read = place.when, .path = connection.last_path});
 }
 
 void Recorder::OnClosed(const Place& place, const sim::programs::StreamEnd& end) {
@@ -121,7 +125,7 @@ void Recorder::OnClosed(const Place& place, const sim::programs::StreamEnd& end)
   connection.reader.End(end.is_server ? Side::kClient : Side::kServer, seen_);
   Note(place, connection);
   for (const auto& [number, exchange] : connection.open) {
-    if (exchange.is_export) continue;
+    if (exchange.kind != Exchange::Kind::kCall) continue;
     WireCall& call = log_.calls[exchange.place];
     (end.is_server ? call.receiver_works : call.sender_waits) = false;
   }
@@ -136,36 +140,71 @@ void Recorder::OnClosed(const Place& place, const sim::programs::StreamEnd& end)
 
 void Recorder::Note(const Place& place, Connection& connection) {
   for (const Sighting& sighting : seen_) {
-    if (sighting.kind != Sighting::Kind::kRequest) {
+    if (sighting.kind == Sighting::Kind::kAnswer || sighting.kind == Sighting::Kind::kReset) {
       if (const auto open = connection.open.extract(sighting.exchange)) NoteEnd(place, sighting, open.mapped());
       continue;
     }
-    const otlp::Signal signal = otlp::SignalOf(sighting.message);
-    if (signal == otlp::Signal::kNone) NoteCall(place, sighting, connection);
-    if (signal == otlp::Signal::kTraces) NoteExport(place, sighting, connection);
+    if (!connection.open.contains(sighting.exchange)) NoteHeader(place, sighting, connection);
+    if (sighting.kind == Sighting::Kind::kRequest) NoteBody(place, sighting, connection);
   }
   seen_.clear();
 }
 
-void Recorder::NoteCall(const Place& place, const Sighting& request, Connection& connection) {
-  const http::Message& message = request.message;
-  connection.open[request.exchange] = {false, static_cast<std::uint32_t>(log_.calls.size())};
-  WireCall& call = log_.calls.emplace_back(
-      WireCall{.from = connection.client,
-               .to = connection.server,
-               .read = place.when,
-               .stamp = place.wall,
-               .sent_by = connection.SentBy(place.when.time),
-               .method = grpc::IsGrpc(message) ? "gRPC" : Excerpt(message.method, kLongestWord),
-               .path = Excerpt(std::string_view(message.target).substr(0, message.target.find('?')), kLongestWord),
-               .marker = MarkerOf(message),
-               .sender_waits = !connection.client_closed,
-               .receiver_works = !connection.has_server_closed});
-  const std::optional<tracing::TraceContext> context = tracing::ParseTraceparent(message.Field("traceparent"));
-  if (!context) return;
-  call.trace = {context->trace.high, context->trace.low};
-  call.parent = context->parent.value;
-  call.is_sampled = (context->flags & tracing::kSampled) != 0;
+// A receiver of OTLP gets no calls on those paths, so there even a malformed request counts as an export.
+void Recorder::NoteHeader(const Place& place, const Sighting& request, Connection& connection) {
+  Exchange& exchange = connection.open[request.exchange] = {Exchange::Kind::kUndecided,
+                                                            static_cast<std::uint32_t>(log_.calls.size()), place};
+  const bool may_be_export = takes_otlp_[connection.server] ? otlp::SignalOf(request.message) != otlp::Signal::kNone
+                                                            : otlp::HasHeaderOfExport(request.message);
+  if (!may_be_export) NoteCall(request.message, exchange, connection);
+}
+
+void Recorder::NoteBody(const Place& place, const Sighting& request, Connection& connection) {
+  Exchange& exchange = connection.open.at(request.exchange);
+  if (exchange.kind == Exchange::Kind::kUndecided && !takes_otlp_[connection.server] &&
+      !otlp::HasBodyOfExport(request.message))
+    NoteCall(request.message, exchange, connection);
+  if (exchange.kind == Exchange::Kind::kCall) {
+    log_.calls[exchange.place].marker = MarkerOf(request.message);
+    return;
+  }
+  connection.open.erase(request.exchange);
+  if (otlp::SignalOf(request.message) == otlp::Signal::kTraces) NoteExport(place, request, connection);
+}
+
+void Recorder::NoteCall(const http::Message& request, Exchange& exchange, Connection& connection) {
+  const Place& began = exchange.began;
+  connection.last_path = Excerpt(std::string_view(request.target).substr(0, request.target.find('?')), kLongestWord);
+  WireCall call{.from = connection.client,
+                .to = connection.server,
+                .read = began.when,
+                .stamp = began.wall,
+                .sent_by = std::min(connection.SentBy(began.when.time), began.when.time),
+                .method = grpc::IsGrpc(request) ? "gRPC" : Excerpt(request.method, kLongestWord),
+                .path = connection.last_path,
+                .marker = MarkerOf(request),
+                .sender_waits = !connection.client_closed,
+                .receiver_works = !connection.has_server_closed};
+  if (const std::optional<tracing::TraceContext> context = ContextOf(request)) {
+    call.trace = {context->trace.high, context->trace.low};
+    call.parent = context->parent.value;
+    call.is_sampled = (context->flags & tracing::kSampled) != 0;
+  } else {
+    call.foreign_header = ForeignContextHeader(request);
+  }
+  exchange.kind = Exchange::Kind::kCall;
+  CHECK(exchange.place <= log_.calls.size());
+  if (exchange.place < log_.calls.size()) MakeRoomForCall(exchange.place, exchange);
+  log_.calls.insert(log_.calls.begin() + exchange.place, std::move(call));
+}
+
+// Calls stand in the order of their headers, so that a cause precedes its effects.
+void Recorder::MakeRoomForCall(std::uint32_t place, const Exchange& newcomer) {
+  for (auto& [number, connection] : connections_) {
+    for (auto& [unused, other] : connection.open) {
+      if (&other != &newcomer && other.kind != Exchange::Kind::kExport && other.place >= place) ++other.place;
+    }
+  }
 }
 
 void Recorder::NoteExport(const Place& place, const Sighting& request, Connection& connection) {
@@ -173,7 +212,7 @@ void Recorder::NoteExport(const Place& place, const Sighting& request, Connectio
   const auto* const batch = std::get_if<tracing::Batch>(&read);
   if (batch == nullptr) return void(++log_.unread[{connection.client, connection.server}].exports);
   const auto number = static_cast<std::uint32_t>(log_.exports.size());
-  connection.open[request.exchange] = {true, number};
+  connection.open[request.exchange] = {Exchange::Kind::kExport, number};
   log_.exports.push_back({connection.client, connection.server, place.when, connection.SentBy(place.when.time)});
   std::map<std::size_t, std::uint32_t> fresh;
   for (const tracing::SpanSummary& span : batch->spans()) {
@@ -195,7 +234,8 @@ void Recorder::NoteExport(const Place& place, const Sighting& request, Connectio
 
 void Recorder::NoteEnd(const Place& place, const Sighting& end, Exchange exchange) {
   const bool is_answer = end.kind == Sighting::Kind::kAnswer;
-  if (!exchange.is_export) {
+  CHECK(exchange.kind != Exchange::Kind::kUndecided);
+  if (exchange.kind == Exchange::Kind::kCall) {
     WireCall& call = log_.calls[exchange.place];
     call.sender_waits = call.receiver_works = false;
     if (!is_answer) return;

@@ -11,6 +11,8 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
+#include <vector>
 
 #include "protocols/tracing/span.h"
 #include "sim/programs/hardware.h"
@@ -28,7 +30,11 @@ class Recorder {
   // Of all connections together. One that would need more is skipped.
   static constexpr std::size_t kMostBuffered = std::size_t{256} << 20;
 
-  explicit Recorder(std::uint32_t nodes) { log_.lives.resize(nodes); }
+  // `takes_otlp` says for each of the first nodes whether it is known to receive exports.
+  explicit Recorder(std::uint32_t nodes, std::vector<bool> takes_otlp = {}) : takes_otlp_(std::move(takes_otlp)) {
+    log_.lives.resize(nodes);
+    takes_otlp_.resize(nodes);
+  }
 
   void OnRead(const Place& place, const sim::programs::StreamEnd& end, std::string_view bytes);
   void OnClosed(const Place& place, const sim::programs::StreamEnd& end);
@@ -43,10 +49,11 @@ class Recorder {
   sim::programs::WireLog Take() { return std::move(log_); }
 
  private:
-  // Its place in the log.
   struct Exchange {
-    bool is_export = false;
-    std::uint32_t place = 0;
+    enum class Kind : std::uint8_t { kCall, kExport, kUndecided };  // the body will decide
+    Kind kind{};
+    std::uint32_t place = 0;  // in the log; if it is undecided, the place that it would have as a call
+    Place began{};
   };
   struct Connection {
     std::uint32_t client = 0, server = 0;
@@ -54,6 +61,7 @@ class Recorder {
     std::map<std::uint64_t, Exchange> open{};
     std::optional<core::Duration> client_closed{};
     bool has_server_closed = false;
+    std::string last_path{};
 
     // A time at which the sender of a request still ran. Its successor may start at the very moment of the close.
     [[nodiscard]] core::Duration SentBy(core::Duration read) const {
@@ -66,10 +74,14 @@ class Recorder {
 
   Connection& ConnectionOf(const Place& place, const sim::programs::StreamEnd& end);
   void Note(const Place& place, Connection& connection);
-  void NoteCall(const Place& place, const Sighting& request, Connection& connection);
+  void NoteHeader(const Place& place, const Sighting& request, Connection& connection);
+  void NoteBody(const Place& place, const Sighting& request, Connection& connection);
+  void NoteCall(const http::Message& request, Exchange& exchange, Connection& connection);
+  void MakeRoomForCall(std::uint32_t place, const Exchange& newcomer);
   void NoteExport(const Place& place, const Sighting& request, Connection& connection);
   void NoteEnd(const Place& place, const Sighting& end, Exchange exchange);
 
+  std::vector<bool> takes_otlp_;
   sim::programs::WireLog log_;
   std::map<std::uint64_t, Connection> connections_;
   std::map<SpanKey, std::uint32_t> spans_;
