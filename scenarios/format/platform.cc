@@ -143,6 +143,8 @@ std::string HashOfConfiguration(const LoadedScenario& loaded, const std::string&
     const sim::programs::ImageSettings& image = machine.root->settings;
     for (const auto& words : {image.command, image.environment, image.volumes, {image.working_folder}})
       text += absl::StrJoin(words, "\n");
+    if (const int signal = StopSignalOf(machine); signal != sim::programs::kTerminationSignal)
+      text += std::to_string(signal);
   }
   if (!checkout.empty()) absl::StrReplaceAll({{checkout, ""}}, &text);
   return core::ToHex(core::FingerprintOf(text));

@@ -71,7 +71,7 @@ void WriteIndex(Manifest manifest, const fs::path& folder) {
 }  // namespace
 
 Manifest Cached(const std::string& identity, absl::FunctionRef<Manifest(Store&)> unpack) {
-  constexpr const char* kEdition = "1 ";  // of the rules for unpacking
+  constexpr const char* kEdition = "2 ";  // of the rules for unpacking
   const std::string name = Sha256Of(kEdition + identity);
   const fs::path cache = CacheFolder(), folder = cache / name, partial = cache / "partial";
   if (std::optional<Manifest> known = ReadCached(folder)) return *std::move(known);

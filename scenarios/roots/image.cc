@@ -3,11 +3,13 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "google/protobuf/util/json_util.h"
 #include "scenarios/roots/cache.h"
 #include "scenarios/roots/layers.h"
+#include "sim/programs/signal_names.h"
 
 namespace scenarios::roots {
 namespace {
@@ -66,11 +68,21 @@ SavedImages::Image Choose(const SavedImages& all, const std::string& tag) {
                  (tags.empty() ? "; none has a tag" : "; the tags are " + absl::StrJoin(tags, ", ")));
 }
 
+// "Image Layout": an unknown media type must not cause an error. An artifact, such as a signature, is no image either.
+bool IsImageOrIndex(const OciDescriptor& descriptor) {
+  const std::string &type = descriptor.media_type(), &artifact = descriptor.artifact_type();
+  const bool is_known = type.empty() || type == "application/vnd.oci.image.manifest.v1+json" ||
+                        type == "application/vnd.oci.image.index.v1+json" ||
+                        type.starts_with("application/vnd.docker.distribution.manifest.");
+  return is_known && (artifact.empty() || artifact == "application/vnd.oci.image.config.v1+json" ||
+                      artifact == "application/vnd.docker.container.image.v1+json");
+}
+
 // Each entry has its own document in the place of a configuration.
 SavedImages EntriesOfIndex(const OciDocument& index) {
   SavedImages entries;
   for (const OciDescriptor& descriptor : index.manifests()) {
-    if (!RunsHere(descriptor.platform())) continue;
+    if (!IsImageOrIndex(descriptor) || !RunsHere(descriptor.platform())) continue;
     SavedImages::Image& entry = *entries.add_images();
     entry.set_config(BlobOf(descriptor));
     for (const char* key : {"org.opencontainers.image.ref.name", "io.containerd.image.name"}) {
@@ -106,10 +118,14 @@ SavedImages::Image FindImage(const Root& files, const std::string& tag) {
 sim::programs::ImageSettings SettingsOf(const OciImage::Config& config, Layers& layers) {
   sim::programs::ImageSettings settings{{config.entrypoint().begin(), config.entrypoint().end()},
                                         {config.env().begin(), config.env().end()}};
+  if (settings.command == std::vector<std::string>{""}) settings.command.clear();  // as Docker's mergeAndVerifyConfig
   settings.command.insert(settings.command.end(), config.cmd().begin(), config.cmd().end());
   for (const auto& volume : config.volumes()) settings.volumes.push_back(layers.MakeFolder(volume.first));
   std::ranges::sort(settings.volumes);
   settings.working_folder = layers.MakeFolder(config.working_dir());
+  settings.stop_signal = sim::programs::NumberOfSignal(absl::AsciiStrToUpper(config.stop_signal()));
+  if (settings.stop_signal == 0 && !config.stop_signal().empty())
+    throw BadInput("has the StopSignal \"" + config.stop_signal() + "\", which is no signal of Linux");
   return settings;
 }
 

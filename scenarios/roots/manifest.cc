@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <array>
 
+#include "sim/programs/signal_names.h"
+
 namespace scenarios::roots {
 namespace {
 
@@ -36,6 +38,7 @@ Tree TreeOf(const Root& root) {
   for (const std::string& variable : root.settings.environment) tree.add_environment(variable);
   for (const std::string& volume : root.settings.volumes) tree.add_volumes(volume);
   tree.set_working_folder(root.settings.working_folder);
+  tree.set_stop_signal(static_cast<std::uint32_t>(root.settings.stop_signal));
   for (const auto& [path, file] : root.index) {
     if (file.kind == RootFile::Kind::kUnknown) continue;
     Entry& entry = *tree.add_entries();
@@ -53,11 +56,14 @@ Tree TreeOf(const Root& root) {
 }
 
 Root RootOf(const Tree& tree) {
+  if (tree.stop_signal() > sim::programs::kLastRealTimeSignal)
+    throw BadInput("is damaged: its stop signal is above 64");
   Root root{.name = tree.name(),
             .settings = {{tree.command().begin(), tree.command().end()},
                          {tree.environment().begin(), tree.environment().end()},
                          {tree.volumes().begin(), tree.volumes().end()},
-                         tree.working_folder()}};
+                         tree.working_folder(),
+                         static_cast<int>(tree.stop_signal())}};
   for (const Entry& entry : tree.entries()) {
     const auto* const kind = std::ranges::find(kNamesOfKinds, entry.kind());
     if (kind == kNamesOfKinds.end() || !entry.path().starts_with('/'))

@@ -86,14 +86,17 @@ class TarReader {
     archive_read_support_filter_zstd(raw_.get());
     archive_read_support_format_raw(raw_.get());
     archive_read_support_format_tar(tar_.get());
-    if (archive_read_open_filename(raw_.get(), path.c_str(), kBlockBytes) != ARCHIVE_OK ||
-        archive_read_next_header(raw_.get(), &whole) != ARCHIVE_OK ||
-        archive_read_open(tar_.get(), this, nullptr, Feed, nullptr) != ARCHIVE_OK)
-      Fail();
+    archive_read_support_format_empty(raw_.get());
+    if (archive_read_open_filename(raw_.get(), path.c_str(), kBlockBytes) != ARCHIVE_OK) Fail();
+    const int status = archive_read_next_header(raw_.get(), &whole);
+    is_empty_ = status == ARCHIVE_EOF;
+    if (is_empty_) return;
+    if (status != ARCHIVE_OK || archive_read_open(tar_.get(), this, nullptr, Feed, nullptr) != ARCHIVE_OK) Fail();
   }
 
   // A warning concerns the encoding of a name, which is used as it is.
   std::optional<TarMember> Next() {
+    if (is_empty_) return std::nullopt;
     archive_entry* entry = nullptr;
     const int status = archive_read_next_header(tar_.get(), &entry);
     if (status == ARCHIVE_EOF) return std::nullopt;
@@ -108,6 +111,7 @@ class TarReader {
   }
 
   std::string Finish() {
+    if (is_empty_) return sum_.Finish();
     const void* unused = nullptr;
     while (const la_ssize_t size = Feed(nullptr, this, &unused)) {
       if (size < 0) Fail();
@@ -167,6 +171,7 @@ class TarReader {
   std::string block_ = std::string(kBlockBytes, '\0');
   Sha256 sum_;
   std::uint64_t fed_ = 0;
+  bool is_empty_ = false;  // a layer without changes may have no byte at all
   Archive raw_{archive_read_new(), archive_read_free}, tar_{archive_read_new(), archive_read_free};
 };
 

@@ -22,6 +22,7 @@
 #include "sim/programs/hardware.h"
 #include "sim/programs/inputs.h"
 #include "sim/programs/kernel_plan.h"
+#include "sim/programs/signal_names.h"
 
 namespace sim::programs {
 
@@ -55,6 +56,13 @@ struct MachinePlan {
   // The command has no input, ends with its first process, and may change its own copy of the scenario's folder.
   bool is_test = false;
 };
+
+// OCI Image Format Specification, "Image Configuration", StopSignal. It also applies to another command than the
+// image's.
+inline int StopSignalOf(const MachinePlan& plan) {
+  const int of_image = plan.root && plan.kernel.is_fifth_or_later() ? plan.root->settings.stop_signal : 0;
+  return of_image != 0 ? of_image : kTerminationSignal;
+}
 
 // The readings of a machine's clocks.
 struct Clocks {
@@ -134,7 +142,7 @@ class Machine {
   virtual void SetPaused(bool paused) = 0;
   // No thread stalls from now on.
   virtual void EndStalls() = 0;
-  // Sends SIGTERM.
+  // Sends `stop_signal`.
   virtual void Terminate() = 0;
   // Kills all processes. The kernel closes their connections.
   virtual void Kill() = 0;
@@ -148,6 +156,7 @@ class Machine {
 
   // Tasks do not count.
   [[nodiscard]] virtual bool running() const = 0;
+  [[nodiscard]] virtual int stop_signal() const = 0;
   // The last requests that a real Linux might have granted, such as "io_uring_setup: Function not implemented".
   [[nodiscard]] virtual std::vector<std::string> Refusals() const = 0;
   [[nodiscard]] virtual std::vector<ThreadState> Threads() const = 0;
@@ -160,6 +169,8 @@ class Machine {
   [[nodiscard]] virtual const Inputs& inputs() const = 0;
   // The node's folder and volumes as a program would see them now.
   virtual void VisitDisk(DiskVisitor& visitor) const = 0;
+  // The regular files that programs have made or changed, on the disk and in memory.
+  virtual void VisitWrittenFiles(DiskVisitor& visitor) const = 0;
 };
 
 // A machine belongs to the thread that made it, as ptrace demands. `hardware` must outlive it.

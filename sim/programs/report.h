@@ -27,6 +27,7 @@ struct NodeReport {
   std::string log{};  // its output and its starts and ends, each line with its time; the middle of a long log is cut
   std::uint64_t stalls = 0;
   bool left_early = false;  // it exited with 0 before any fault could disturb it
+  std::string stop_signal = "SIGTERM";
 };
 
 // The subject of the evidence about the user's test.

@@ -39,6 +39,7 @@ inline constexpr const char* kLackedByPack = ", which the pack lacks";
 struct ImageSettings {
   std::vector<std::string> command{}, environment{}, volumes{};
   std::string working_folder{};
+  int stop_signal = 0;  // 0: the image names none
 };
 
 struct Root {

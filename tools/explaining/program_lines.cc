@@ -57,6 +57,7 @@ class ProgramReader : LineReader {
     for (const sim::programs::NodeReport& node : report.programs->nodes) {
       const bool has_name = !story().names.empty() && !story().names.front().empty();
       if (!node.name.starts_with('c') && !has_name) story().programs.push_back(node.program);
+      if (!node.name.starts_with('c')) stop_signals_.push_back(node.stop_signal);
     }
     if (report.programs->traces) urls_ = report.programs->traces->urls;
     story().client_machines = report.programs->client_machines;
@@ -107,7 +108,7 @@ class ProgramReader : LineReader {
     } else if (entry.kind == Of::kTimesOut && open_[client]) {
       AddResult(client, "times out").failed = true;
     } else if (entry.kind == Of::kGetsShutdownSignal) {
-      Add(Kind::kOther, {node}, "gets SIGTERM");
+      Add(Kind::kOther, {node}, "gets " + (node < stop_signals_.size() ? stop_signals_[node] : "SIGTERM"));
     } else if (entry.kind == Of::kFact) {
       ReadFact(node, std::any_cast<const programs::Fact&>(entry.detail), entry.content);
     } else if (entry.kind == Of::kOfMachine) {
@@ -292,6 +293,7 @@ class ProgramReader : LineReader {
     }
   }
 
+  std::vector<std::string> stop_signals_;  // by member
   std::vector<Line> notes_;
   std::vector<std::string> urls_;
   std::size_t note_ = 0, packet_ = 0;  // the first that are unread

@@ -1,9 +1,8 @@
 #include "tools/programs/acts.h"
 
-#include <array>
-
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
+#include "sim/programs/signal_names.h"
 
 namespace tools::programs {
 namespace {
@@ -65,13 +64,9 @@ struct ActWords {
 }  // namespace
 
 std::string CauseOfExit(sim::programs::Exit exit) {
-  // The numbers of x86-64 Linux, from 1; see signal(7).
-  constexpr std::array kSignals{"HUP",  "INT",  "QUIT", "ILL",  "TRAP", "ABRT", "BUS", "FPE",
-                                "KILL", "USR1", "SEGV", "USR2", "PIPE", "ALRM", "TERM"};
-  const auto signal = static_cast<std::size_t>(exit.signal);
-  if (signal == 0) return absl::StrCat("with status ", exit.code);
-  if (signal > kSignals.size()) return absl::StrCat("of signal ", signal);
-  return absl::StrCat("of SIG", kSignals[signal - 1]);
+  // Seed files have the sentence, in which the signals above SIGTERM are numbers.
+  if (exit.signal > sim::programs::kTerminationSignal) return absl::StrCat("of signal ", exit.signal);
+  return exit.signal == 0 ? absl::StrCat("with status ", exit.code) : "of " + sim::programs::NameOfSignal(exit.signal);
 }
 
 std::string WordsOf(const Act& act) { return std::visit(ActWords{}, act); }

@@ -163,7 +163,7 @@ void Computer::StartProcess() {
 void Computer::Terminate() {
   life_.terminated = true;
   if (cluster_.setup.wire) cluster_.setup.wire->OnTerminate(Here());
-  console_.Remark("gets SIGTERM", now().time_since_epoch());
+  console_.Remark("gets " + StopSignal(), now().time_since_epoch());
   behaviour_->Terminate();
 }
 
@@ -262,8 +262,8 @@ void Computer::AddTo(sim::Report& report) {
   if (machine == nullptr) return;
   console_.Flush(report.simulated, [&](const std::string& line) { output_.OnLine(2, line, report.simulated); });
   if (is_member() && output_.shows_work()) report.programs->has_written = true;
-  report.programs->nodes.push_back(
-      {Name(), ProgramName(), starts_, machine->calls(), console_.Text(), machine->stalls(), left_early_});
+  report.programs->nodes.push_back({Name(), ProgramName(), starts_, machine->calls(), console_.Text(),
+                                    machine->stalls(), left_early_, StopSignal()});
   if (!cluster_.served && !report.violation && ServesClients(cluster_.setup.plan, node_) &&
       node_ == cluster_.setup.plan.servers->first) {
     for (const std::string& refusal : machine->Refusals())
@@ -283,6 +283,11 @@ std::uint64_t Computer::Effects() const {
 bool Computer::is_client() const {
   const sim::Plan& plan = cluster_.setup.plan;
   return node_ >= FirstClientOf(plan) && node_ < plan.programs->machines.size();
+}
+
+std::string Computer::StopSignal() const {
+  const sim::programs::Machine* const machine = behaviour_->machine();
+  return sim::programs::NameOfSignal(machine == nullptr ? sim::programs::kTerminationSignal : machine->stop_signal());
 }
 
 std::string Computer::Name() const {

@@ -128,6 +128,7 @@ class Computer final : public Host {
   void NoteDamage(std::string_view cause);
   [[nodiscard]] std::uint64_t Effects() const;
   [[nodiscard]] bool is_client() const;
+  [[nodiscard]] std::string StopSignal() const;
   [[nodiscard]] std::string Name() const;
   [[nodiscard]] std::string ProgramName() const;
 
@@ -197,6 +198,11 @@ class Computer final : public Host {
   void Post(std::uint32_t to, Message message) override;
   void OnRead(const sim::programs::StreamEnd& end, std::string_view bytes) override;
   void OnClosed(const sim::programs::StreamEnd& end) override;
+  void OnOpened(const std::string& path, const std::string& real_path) override {
+    components_.NoteFile(path, real_path);
+  }
+  void OnExecuted(absl::FunctionRef<std::string()> bytes) override { components_.NoteCode(bytes()); }
+  Components& components() override { return components_; }
   [[nodiscard]] wire::Place Here() const override;
   sim::programs::SyncFate BeginSync() override;
   bool DiskIsFull() override;
@@ -258,6 +264,7 @@ class Computer final : public Host {
   bool left_early_ = false;
   Console console_;
   OutputEvidence output_;
+  Components components_;
   std::unique_ptr<Behaviour> behaviour_;  // last, since its destructor may use the hardware
 };
 

@@ -34,6 +34,7 @@ class FileSystem {
   void AllowStores(Call& call, Address begin, Address end);
   [[nodiscard]] const Inputs& inputs() const;
   void VisitDisk(DiskVisitor& visitor) const;
+  void VisitWrittenFiles(DiskVisitor& visitor) const;
 
   // The first working directory.
   FileRef OpenNodeFolder();

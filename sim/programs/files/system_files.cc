@@ -70,14 +70,17 @@ constexpr FixedText kLaterTexts[] = {
 };
 
 constexpr FixedText kSettingTexts[] = {
-    {"/etc/group", "root:x:0:\nnode:x:1000:\nnogroup:x:65534:\n"},
     {"/etc/host.conf", "multi on\n"},
     {"/etc/nsswitch.conf", "passwd: files\ngroup: files\nhosts: files\nservices: files\nprotocols: files\n"},
+    {"/etc/resolv.conf", "nameserver 127.0.0.1\n"},
+    {"/etc/timezone", "Etc/UTC\n"},
+};
+
+constexpr FixedText kAccountTexts[] = {
+    {"/etc/group", "root:x:0:\nnode:x:1000:\nnogroup:x:65534:\n"},
     {"/etc/passwd",
      "root:x:0:0:root:/root:/bin/sh\nnode:x:1000:1000:node:/node:/bin/sh\n"
      "nobody:x:65534:65534:nobody:/nonexistent:/usr/sbin/nologin\n"},
-    {"/etc/resolv.conf", "nameserver 127.0.0.1\n"},
-    {"/etc/timezone", "Etc/UTC\n"},
 };
 
 // tzfile(5), version 1: no transitions, one type of local time, and its name of four bytes.
@@ -153,6 +156,36 @@ void InstallSetting(State& state, const char* path, std::string_view text) {
   Install(state, path, Store::kHost, S_IFREG | 0644).cache.Apply(Change::Write(0, std::string(text)));
 }
 
+// Empty: the programs have no root of their own, or it lacks the file.
+std::string TextInRoot(State& state, const char* path) {
+  constexpr std::uint64_t kMostBytes = 16 << 20;
+  const bool has_root = state.plan.root && !state.plan.root->name.empty() && state.context.settings.is_fifth_or_later();
+  const std::string real = has_root ? state.host.Resolve(path) : "";
+  if (real.empty()) return "";
+  const auto apart = std::make_shared<Inode>(Store::kHost, S_IFDIR, std::uint64_t{0}, nullptr);
+  const InodeRef file = state.host.Show(*apart, "file", real);
+  if (!file->is_regular()) return "";
+  if (file->host_size > kMostBytes) throw CannotRun(std::string(path) + " of the root has more than 16 MiB");
+  state.host.NoteOpened(*file);
+  return state.host.Open(*file) < 0 ? "" : state.host.Read(*file, {0, file->host_size});
+}
+
+// The root's accounts come first, so they win a lookup. A line of passwd(5) or group(5) begins with NAME:PASSWORD:ID.
+void InstallAccounts(State& state, const FixedText& own) {
+  std::string text = TextInRoot(state, own.path);
+  if (!text.empty() && !text.ends_with('\n')) text += '\n';
+  const std::vector<std::string> of_root = Split(text, "\n");
+  for (const std::string& line : Split(own.text, "\n")) {
+    const std::vector<std::string> fields = Split(line, ":");
+    const auto is_same = [&](const std::string& other) {
+      const std::size_t id = other.find(':', fields[0].size() + 1) + 1;
+      return other.starts_with(fields[0] + ":") && other.substr(id).starts_with(fields[2] + ":");
+    };
+    if (std::ranges::none_of(of_root, is_same)) text += line + "\n";
+  }
+  InstallSetting(state, own.path, text);
+}
+
 void InstallIdentity(State& state) {
   const MachinePlan& plan = state.plan;
   const bool named = plan.node < plan.hosts.size() && !plan.hosts[plan.node].empty();
@@ -179,6 +212,7 @@ void InstallSystemFiles(State& state) {
   for (const auto& [path, text] : kSystemLinks) Install(state, path, Store::kGenerated, S_IFLNK | 0777).text = text;
   for (const auto& [path, text] : kKernelTexts) InstallKernelFile(state, path).text = text;
   for (const auto& [path, text] : kSettingTexts) InstallSetting(state, path, text);
+  for (const FixedText& accounts : kAccountTexts) InstallAccounts(state, accounts);
   InstallKernelFile(state, "/proc/meminfo").generate = MemoryText;
   InstallKernelFile(state, "/proc/stat").generate = ProcessorText;
   InstallKernelFile(state, "/proc/uptime").generate = UptimeText;

@@ -1,6 +1,8 @@
 // Shows a disk to a visitor as programs would see it. Unlike a program's read, this changes nothing.
 #include <unistd.h>
 
+#include <climits>
+
 #include "sim/programs/capture.h"
 #include "sim/programs/files/state.h"
 
@@ -28,7 +30,17 @@ void VisitTree(const std::string& path, const files::Inode& inode, DiskVisitor& 
   for (const auto& [name, entry] : inode.entries) VisitTree(folder + name, *entry, visitor);
 }
 
+// A folder of real files has only the entries that programs have used.
+void VisitWritten(const std::string& path, const files::Inode& inode, DiskVisitor& visitor) {
+  if (inode.is_regular() && inode.writable() && inode.host_path.empty()) return VisitTree(path, inode, visitor);
+  if (!inode.is_folder() || inode.store == files::Store::kGenerated || path.size() > PATH_MAX) return;
+  const std::string folder = path + "/";
+  for (const auto& [name, entry] : inode.entries) VisitWritten(folder + name, *entry, visitor);
+}
+
 }  // namespace
+
+void FileSystem::VisitWrittenFiles(DiskVisitor& visitor) const { VisitWritten("", *state_->root, visitor); }
 
 void FileSystem::VisitDisk(DiskVisitor& visitor) const {
   for (const auto& [path, volume] : state_->volumes) VisitTree(path, *volume, visitor);

@@ -198,7 +198,8 @@ void EndProcess(Process& process, int status) {
 }
 
 void EndProcessBy(Thread& thread, int status) {
-  const bool is_asked = status == SIGKILL || status == SIGTERM || status == SIGINT || status == SIGHUP;
+  const bool is_asked = status == SIGKILL || status == SIGTERM || status == SIGINT || status == SIGHUP ||
+                        status == StopSignalOf(thread.call.kernel.plan);
   if (status != 0 && !is_asked && !thread.process.is_of_task) {
     const Exit exit{WEXITSTATUS(status), WTERMSIG(status)};
     const auto stack = [&] { return thread.cpu->Backtrace(); };

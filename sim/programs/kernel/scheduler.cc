@@ -108,7 +108,7 @@ class ScheduledMachine final : public Machine {
   void Terminate() override {
     for (const auto& process : kernel_.processes) {
       if (process->parent == nullptr && !process->is_of_task)
-        SendSignal(*process, SignalInfo(SIGTERM, SI_USER, kInitProcess));
+        SendSignal(*process, SignalInfo(stop_signal(), SI_USER, kInitProcess));
     }
   }
 
@@ -157,6 +157,8 @@ class ScheduledMachine final : public Machine {
   [[nodiscard]] core::Fingerprint digest() const override { return context_.digest; }
   [[nodiscard]] const Inputs& inputs() const override { return kernel_.files.inputs(); }
   void VisitDisk(DiskVisitor& visitor) const override { kernel_.files.VisitDisk(visitor); }
+  void VisitWrittenFiles(DiskVisitor& visitor) const override { kernel_.files.VisitWrittenFiles(visitor); }
+  [[nodiscard]] int stop_signal() const override { return StopSignalOf(kernel_.plan); }
 
  private:
   // Returns the id of the process.

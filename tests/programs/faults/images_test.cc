@@ -132,6 +132,26 @@ TEST_F(Images, TheConfigurationSuppliesTheDefaults) {
   EXPECT_EQ((*root)->Find("/a").modified, 1234);
 }
 
+TEST_F(Images, AnEmptyEntryPointIsNoneAndAStopSignalHasSeveralForms) {
+  const auto open = [this](const std::string& config) { return Open(Tar(SavedImage({Tar({{"a", "1"}})}, config))); };
+  EXPECT_THAT(open(R"({"Entrypoint":[""],"Cmd":["db"]})").value()->settings.command, ElementsAre("db"));
+  for (const auto& [name, number] :
+       {std::pair<std::string, int>{"SIGQUIT", 3}, {"quit", 3}, {"28", 28}, {"SIGRTMIN+3", 37}, {"", 0}})
+    EXPECT_EQ(open(R"({"StopSignal":")" + name + "\"}").value()->settings.stop_signal, number) << name;
+  EXPECT_THAT(open(R"({"StopSignal":"SIGNONE"})").status().ToString(), HasSubstr("no signal of Linux"));
+}
+
+TEST_F(Images, ALayerMayHaveNoByte) { EXPECT_EQ(FilesOf({Tar({{"a", "1"}}), "", Tar({})}), (Files{{"/a", "1"}})); }
+
+TEST_F(Images, AnIndexMayListOtherThingsThanImages) {
+  Write("in/layout/oci-layout", "{}");
+  Write("in/layout/index.json", R"({"manifests":[{"mediaType":"application/xml",)" + AddBlob("<a/>") +
+                                    R"(},{"artifactType":"application/spdx+json",)" + AddBlob("{}") +
+                                    R"(},{"mediaType":"application/vnd.oci.image.manifest.v1+json",)" +
+                                    AddManifest("one") + "}]}");
+  EXPECT_TRUE(scenarios::roots::OpenRoot("layout", Path("in")).value()->Find("/version").exists());
+}
+
 TEST_F(Images, ATagAndThePlatformChooseAnImageOfALayout) {
   const std::string tag = R"(,"annotations":{"org.opencontainers.image.ref.name":)";
   const std::string platforms = AddBlob(R"({"manifests":[{"platform":{"architecture":"arm64"},)" + AddManifest("arm") +

@@ -171,6 +171,28 @@ TEST_F(Packs, NoLinkLeavesARootThatIsAFolder) {
   EXPECT_THAT(Exits(3, "run s.txtpb --allow-programs"), HasSubstr("its dynamic loader is missing"));
 }
 
+TEST_F(Packs, AnImageKeepsItsUsersAndItsStopSignal) {
+  MakeRoot("tree");
+  Type("tar -cf base.tar -C tree .");
+  const std::string script =
+      "trap 'echo got QUIT; exit' QUIT; while read line; do echo $line; done </etc/passwd; read never";
+  Write("a/image.tar",
+        Tar(harness::SavedImage({Read("base.tar"), Tar({{"start", script}, {"etc/passwd", "app:x:999:9::/:/bin/sh"}})},
+                                R"({"Cmd":["sh","/start"],"StopSignal":"SIGQUIT"})")));
+  Write("a/s.txtpb", R"(cluster { programs { nodes: 1 root: "image.tar" operations { name: "stop" stops: true } } }
+                        faults { kind: "shutdown" at: "1s" lasts: "1s" })");
+  const auto expect_both = [this](const std::string& command) {
+    Exits(0, command + " --allow-programs --logs logs");
+    EXPECT_THAT(Read("logs/n0.log"), AllOf(HasSubstr("app:x:999"), HasSubstr("node:x:1000"), HasSubstr("gets SIGQUIT"),
+                                           HasSubstr("got QUIT")));
+  };
+  expect_both("run a/s.txtpb --set faults[0].kind=operation --set faults[0].params.name=stop");
+  expect_both("run a/s.txtpb --save x.seed");
+  EXPECT_THAT(Exits(0, "explain x.seed --allow-programs"), Not(HasSubstr("SIGTERM")));
+  Pack();
+  expect_both("replay x.pack");
+}
+
 TEST_F(Packs, AnUpgradeChangesTheImageAndKeepsTheDisk) {
   MakeRoot("tree");
   Type("tar -cf base.tar -C tree .");
