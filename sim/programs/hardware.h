@@ -87,6 +87,11 @@ class Hardware {
   virtual void OnRead(const StreamEnd& /*end*/, std::string_view /*bytes*/) {}
   virtual void OnClosed(const StreamEnd& /*end*/) {}
 
+  // A process has opened this file of its root or scenario for the first time. `real_path` has its bytes.
+  virtual void OnOpened(const std::string& /*path*/, const std::string& /*real_path*/) {}
+  // A process executes a file that lies on the node's disk or in its memory.
+  virtual void OnExecuted(absl::FunctionRef<std::string()> /*bytes*/) {}
+
   virtual SyncFate BeginSync() = 0;
   // Each true answer counts as an effect of the fault.
   virtual bool DiskIsFull() = 0;

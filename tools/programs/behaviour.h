@@ -15,6 +15,7 @@
 #include "protocols/core/env.h"
 #include "sim/programs/machine.h"
 #include "tools/programs/acts.h"
+#include "tools/programs/components.h"
 #include "tools/programs/log_lines.h"
 #include "tools/programs/messages.h"
 #include "tools/programs/wire/place.h"
@@ -44,6 +45,9 @@ class Host : public sim::programs::Hardware {
   [[nodiscard]] virtual wire::Place Here() const = 0;
   // The process is up and not paused.
   [[nodiscard]] virtual bool runs() const = 0;
+
+  // Of all processes that have run on the node.
+  virtual Components& components() = 0;
 
   virtual void Post(std::uint32_t to, Message message) = 0;
   virtual void Answer(core::RequestId id, Reply reply) = 0;

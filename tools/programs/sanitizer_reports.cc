@@ -1,45 +1,55 @@
 #include "tools/programs/sanitizer_reports.h"
 
 #include <algorithm>
+#include <optional>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
 #include "sim/pattern.h"
 #include "tools/programs/console.h"
+#include "tools/programs/runners/failed_tests.h"
 
 namespace tools::programs {
 namespace {
 
 constexpr const char* kRaceOfGo = "WARNING: DATA RACE";
 
-// "a.cc:3:12: runtime error: …". Go's panics have the same words, but no line and column before them.
+// Its place is "a.cc:3:12", "a.cc:3", "<unknown>" or "(a.out+0x1f)". Go's panics have the same words after no place.
 bool IsReportOfUbsan(const std::string& line) {
   const std::size_t words = line.find(": runtime error: ");
   if (words == std::string::npos) return false;
-  const std::string place = line.substr(0, words);
-  const std::string numbers = place.substr(place.find_last_not_of("0123456789:") + 1);
-  const std::string name = place.substr(place.rfind(' ') + 1);  // it may follow an unfinished line
-  return numbers.starts_with(':') && std::ranges::count(numbers, ':') == 2 &&
-         name.find_first_of("./") != std::string::npos;
+  const std::string before = line.substr(0, words), place = before.substr(before.rfind(' ') + 1);
+  const std::size_t numbers = place.find_last_not_of("0123456789:") + 1;
+  return (numbers > 0 && place.substr(numbers).starts_with(':')) || place.ends_with("<unknown>") ||
+         sim::MatchesPattern("+0x*)", place);
 }
 
-bool BeginsReport(const std::string& line) {
-  return line == kRaceOfGo || line.starts_with("WARNING: ThreadSanitizer: ") ||
-         (line.starts_with("==") && (sim::MatchesPattern("==ERROR: *Sanitizer: ", line) ||
-                                     absl::StrContains(line, "==WARNING: MemorySanitizer: ")));
+// A report may follow an unfinished line of the program.
+std::optional<Component> SanitizerThatBegins(const std::string& line) {
+  const auto has = [&](const char* words) { return absl::StrContains(line, words); };
+  if (IsReportOfUbsan(line)) return Component::kUndefinedBehaviorSanitizer;
+  if (has("memory layout")) return std::nullopt;
+  if (line == kRaceOfGo || has("WARNING: ThreadSanitizer: ") || has("==ERROR: ThreadSanitizer: "))
+    return Component::kThreadSanitizer;
+  if (has("==ERROR: AddressSanitizer: ")) return Component::kAddressSanitizer;
+  if (has("==ERROR: LeakSanitizer: ")) return Component::kLeakSanitizer;
+  if (has("==WARNING: MemorySanitizer: ") || has("==ERROR: MemorySanitizer: ")) return Component::kMemorySanitizer;
+  if (has("==ERROR: UndefinedBehaviorSanitizer: ")) return Component::kUndefinedBehaviorSanitizer;
+  return std::nullopt;
 }
 
 }  // namespace
 
-bool SanitizerReports::Read(const std::string& line) {
+bool SanitizerReports::Read(const std::string& printed, Components& components) {
   constexpr std::size_t kMostLines = 7, kLongestLine = 200;
   if (is_complete_) return false;
+  const std::string line = WithoutColours(printed);
   if (!has_begun()) {
-    is_complete_ = IsReportOfUbsan(line);
-    if (is_complete_ || (BeginsReport(line) && !absl::StrContains(line, "memory layout")))
-      lines_.push_back(Excerpt(line, kLongestRemark));
-    return is_complete_;
+    const std::optional<Component> sanitizer = SanitizerThatBegins(line);
+    if (!sanitizer || !components.Has(*sanitizer)) return false;
+    lines_.push_back(Excerpt(line, kLongestRemark));
+    return is_complete_ = IsReportOfUbsan(line);
   }
   const std::string text = Excerpt(std::string(absl::StripAsciiWhitespace(line)), kLongestLine);
   const bool is_of_go = lines_.front() == kRaceOfGo, is_summary = line.starts_with("SUMMARY: ");

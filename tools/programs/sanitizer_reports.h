@@ -1,17 +1,20 @@
 // SanitizerReports: finds the first report of ASan, MSan, TSan, UBSan or Go's race detector in a program's output.
 //
-// Most of them let the program go on, and a server never reaches the exit status that would tell.
+// Most of them let the program go on, and a server never reaches the exit status that would tell. A report counts
+// only if a program of the node has that sanitizer.
 #pragma once
 
 #include <string>
 #include <vector>
+
+#include "tools/programs/components.h"
 
 namespace tools::programs {
 
 class SanitizerReports {
  public:
   // True: this line has completed the report.
-  bool Read(const std::string& line);
+  bool Read(const std::string& printed, Components& components);
 
   [[nodiscard]] bool has_begun() const { return !lines_.empty(); }
   // Follows the node's name, and quotes the most telling lines.

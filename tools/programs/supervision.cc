@@ -117,6 +117,7 @@ bool Computer::LetBehaviourJudge(sim::programs::Exit exit) {
 bool Computer::IsInexcusable(int signal) const {
   constexpr int kIllegal = 4, kAbort = 6, kBus = 7, kArithmetic = 8, kSegmentation = 11;  // signal(7), for x86-64
   if (HasEarlierRules(cluster_.setup.plan)) return false;
+  if (life_.terminated && sim::programs::NameOfSignal(signal) == StopSignal()) return false;
   if (signal == kSegmentation || signal == kBus || signal == kArithmetic) return true;
   if (life_.excuse.empty()) return signal == kAbort || signal == kIllegal;
   return signal == kIllegal && AlarmOf(console_.last_line()) == Alarm::kNone &&
@@ -164,7 +165,7 @@ bool Computer::StartsUnderAnotherSeed() {
 void Computer::ReadSanitizerReport(const std::string& line) {
   const sim::Plan& plan = cluster_.setup.plan;
   if (!plan.programs->machines.front().kernel.is_portable() || sim::programs::IsLoneTest(plan) ||
-      !life_.reports.Read(line))
+      !life_.reports.Read(line, components_))
     return;
   Announce(facts::LibraryFailed{
       Describe({.what = life_.reports.Text(), .details = {.signature = life_.reports.Signature()}})});

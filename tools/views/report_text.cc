@@ -449,7 +449,9 @@ std::string TotalLines(const Summary& summary, const Style& style) {
 
 }  // namespace
 
-std::string NoteText(const sim::Note& note) { return scenarios::Printable(note.field + ": " + note.text); }
+std::string NoteText(const sim::Note& note) {
+  return scenarios::Printable(note.field.empty() ? note.text : note.field + ": " + note.text);
+}
 
 std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const Style& style) {
   std::string violated, undecided, unchecked;

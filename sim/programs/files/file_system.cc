@@ -105,6 +105,8 @@ FileRef FileSystem::OpenExecutable(Call& call, int folder, std::string_view path
     state_->host.NoteOpened(*inode);
     if (state_->host.Open(*inode) < 0) throw Errno{EACCES};
     state_->host.NoteExecuted(*inode);
+  } else {
+    state_->context.hardware.OnExecuted([&] { return inode->cache.Read({0, inode->size()}); });
   }
   return std::make_shared<files::OpenFile>(*state_, inode, O_RDONLY);
 }

@@ -150,6 +150,7 @@ void Host::NoteOpened(const Inode& file) {
   Input& input = InputAt(file.host_path);
   if (input.read) return;
   input.read = Use();
+  context_.hardware.OnOpened(file.host_path, file.host_contents);
   const bool is_beside = !plan_.root && !scenario_.folder.empty() && LiesIn(file.host_path, scenario_.folder);
   const auto lies_in = [&](const char* folder) { return LiesIn(file.host_path, folder); };
   const bool is_of_application =

@@ -1,5 +1,6 @@
 // `fuzz -- COMMAND` finds, shrinks and replays a flaky test. The servers of a scenario share some of its rules.
 #include <filesystem>
+#include <fstream>
 #include <string>
 
 #include "gmock/gmock.h"
@@ -23,14 +24,28 @@ class FlakyTests : public testing::Test, public harness::Workspace {
 
   std::string Script(int code, const std::string& command, const std::string& script) {
     Write("t.sh", script);
-    return Exits(code, command + " -- sh t.sh");
+    return Exits(code, command + " -- " + shell + " t.sh");
+  }
+  // The scripts stand in for runners from now on: their shell has the marks of some, and opens the modules of Python's.
+  void PlayRunners() {
+    Write("_pytest/main.py", "");
+    Write("unittest/runner.py", "");
+    Write("start.sh", ": <_pytest/main.py <unittest/runner.py; . ./t.sh");
+    MakeShell("runners", "test.blockprofilerate TEST_PREMATURE_EXIT_FILE");
+    shell = "./runners start.sh";
+  }
+  void MakeShell(const std::string& name, const std::string& marks) {
+    std::filesystem::copy_file("/bin/sh", Path(name));
+    std::ofstream(Path(name), std::ios::app) << marks;
   }
   std::string Server(int code, const std::string& command, const std::string& script) {
     Write("t.sh", script + "\necho ready; read never");
-    Write("s.txtpb", R"(cluster { programs { nodes: 1 command: "sh {{scenario}}/t.sh" } })");
+    Write("s.txtpb", R"(cluster { programs { nodes: 1 command: ")" + shell + R"( {{scenario}}/t.sh" } })");
     return Exits(code, command + " s.txtpb --allow-programs");
   }
   std::string Fuzz(const std::string& race) { return Exits(1, "fuzz --shrink-events 1000000 -- ./races " + race); }
+
+  std::string shell = "sh";
 };
 
 TEST_F(FlakyTests, TheExitStatusIsTheVerdict) {
@@ -44,9 +59,10 @@ TEST_F(FlakyTests, TheExitStatusIsTheVerdict) {
 }
 
 TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
+  PlayRunners();
   EXPECT_THAT(Script(2, "run", "echo 'testing: warning: no tests to run'"), HasSubstr("ran no test"));
   for (const std::string option : {"--gtest_list_tests", "-test.list=."})
-    EXPECT_THAT(Exits(2, "run -- true " + option), HasSubstr("only listed its tests"));
+    EXPECT_THAT(Exits(2, "run -- ./runners -c : " + option), HasSubstr("only listed its tests"));
   EXPECT_THAT(Script(2, "fuzz --runs 2", "echo fine; sleep 9999"), HasSubstr("did not end within 10m"));
   Script(1, "run", "echo fine; sleep 100; exit 1");
   Script(0, "run", "sleep 500");
@@ -55,16 +71,18 @@ TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
 }
 
 TEST_F(FlakyTests, AStatusOfZeroDoesNotHoldIfTheRunnerDisagrees) {
-  for (const std::string failure : {"--- FAIL: TestA (0s)", "[  FAILED  ] A.B (0 ms)",
-                                    "[  FAILED  ] 0 tests, listed below:", "FAILED a.py::b\n1 failed, 1 passed in 0.1s",
-                                    "======\nFAIL: test_a (a.A)\nFAILED (failures=1)"})
+  PlayRunners();
+  for (const std::string failure :
+       {"--- FAIL: TestA (0s)\nFAIL", "[  FAILED  ] 1 test, listed below:\n[  FAILED  ] A.B",
+        "[  FAILED  ] 0 tests, listed below:", "FAILED a.py::b\n1 failed, 1 passed in 0.1s",
+        "======\nFAIL: test_a (a.A)\nRan 1 test in 0.1s\n\nFAILED (failures=1)"})
     EXPECT_THAT(Script(2, "run", "echo '" + failure + "'"), HasSubstr("exited with 0, although its test"));
-  Script(2, "fuzz --runs 16", std::string(kOneInFour) + "echo '--- FAIL: TestA (0s)'; esac");
+  Script(2, "fuzz --runs 16", std::string(kOneInFour) + "echo '--- FAIL: TestA (0s)\nFAIL'; esac");
   Script(2, "run",
          "echo '= test session starts =\na.py::a PASSED\na.py::b \n1 passed in 0.1s\n! _pytest.outcomes.Exit: !'");
-  EXPECT_THAT(Exits(2, "run -- true -test.v"), HasSubstr("without the line PASS"));
-  Script(0, "run", "echo '5 passed, 0 failed in 0.1s'");
-  Exits(0, "run -- sh -c 'echo PASS' -test.v");
+  EXPECT_THAT(Exits(2, "run -- ./runners -c : -test.v"), HasSubstr("without the line PASS"));
+  Script(0, "run", "echo '2 errors in 0.52s were retried\n1 failed in 0.1s\n5 passed in 0.2s'");
+  Exits(0, "run -- ./runners -c 'echo PASS' -test.v");
 }
 
 TEST_F(FlakyTests, VariablesAreNoCommandAndNoOutputReplacesTheTest) {
@@ -76,6 +94,7 @@ TEST_F(FlakyTests, VariablesAreNoCommandAndNoOutputReplacesTheTest) {
 }
 
 TEST_F(FlakyTests, SkippedTestsDoNotHold) {
+  PlayRunners();
   Script(2, "run", "echo '--- SKIP: TestA (0.00s)'");
   const std::string table = "echo '--- PASS: TestA (0s)\n    --- SKIP: TestA/db (0s)'";
   EXPECT_THAT(Script(2, "run", table), HasSubstr("whose subtests were all skipped"));
@@ -83,10 +102,47 @@ TEST_F(FlakyTests, SkippedTestsDoNotHold) {
   Script(2, "run", "echo 'Ran 2 tests in 0.1s\n\nOK (skipped=2)'");
   Script(0, "run", "echo 'Ran 2 tests in 0.1s\n\nOK (skipped=1)'");
   Script(2, "run", "echo '==== 1 deselected in 0.01s ===='; exit 5");
+  Script(2, "run", "echo '1 warning in 0.02s'; exit 5");
   Script(0, "run", "echo '==== 1 passed, 1 skipped in 0.01s ===='");
 }
 
+TEST_F(FlakyTests, WithoutARunnerNoLineChangesTheVerdict) {
+  for (const std::string lines :
+       {"2 errors in 0.52s were retried", "1 failed in 0.1s", "--- FAIL: TestA (0s)\nFAIL", "=== RUN   TestA",
+        "[ RUN      ] A.B", "Ran 0 tests in 0.0s\n\nOK", "test result: FAILED. 0 passed", "--- SKIP: TestA (0s)",
+        "script.lox:3:12: runtime error: division by zero", "==1==ERROR: AddressSanitizer: SEGV", "WARNING: DATA RACE"})
+    EXPECT_THAT(Script(0, "run", "echo '" + lines + "'"), HasSubstr("only the exit status counts")) << lines;
+  Script(1, "run", "echo 'no tests ran in 0.01s'; exit 5");
+  Server(0, "run", "echo 'a.c:3:12: runtime error: division by zero'");
+}
+
+TEST_F(FlakyTests, AJUnitFileNamesTheTestsOfAnyRunner) {
+  const auto writes = [](const std::string& cases, const std::string& file = "/tmp/out.xml") {
+    return "echo '<testsuite>" + cases + "</testsuite>' >" + file + "; ";
+  };
+  const std::string passes = R"(<testcase name="ships"/>)", skips = R"(<testcase name="pays"><skipped/></testcase>)";
+  const std::string fails = R"(<testcase name="pays"><failure message="too late"/></testcase>)";
+  EXPECT_THAT(Script(0, "run", writes(passes + skips, "out.xml")), Not(HasSubstr("only the exit status")));
+  for (const std::string& cases : {std::string(), skips})
+    EXPECT_THAT(Script(2, "run", writes(cases)), HasSubstr("ran no test"));
+  EXPECT_THAT(Script(2, "run", writes(fails)), HasSubstr("although its test pays failed"));
+  EXPECT_THAT(Script(1, "run --save x.seed", writes(passes + fails) + "exit 1"),
+              ContainsRegex("fails the test pays.*too late"));
+  const std::string replay = "replay x.seed --allow-programs --expect holds --max-events 500000";
+  Write("t.sh", writes(passes + skips));
+  EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
+  Write("t.sh", writes(R"(<testcase name="pays"/>)"));
+  Exits(0, replay);
+
+  // Neither a file from before the run, nor one that a test writes as data beside the runner's own.
+  Write("old.xml", "<testsuite/>");
+  Script(0, "run", "read line <old.xml; true");
+  Write("t.sh", writes(fails, "data.xml") + writes(passes, "$1"));
+  Exits(0, "run -- sh t.sh results.xml");
+}
+
 TEST_F(FlakyTests, ACheckThatNoLongerRunsIsNotFixed) {
+  PlayRunners();
   const std::string replay = "replay x.seed --allow-programs --expect holds --max-events 1500000";
   Script(1, "run --save x.seed", "echo '--- FAIL: TestA (0s)'; exit 1");
   Write("t.sh", "echo '--- SKIP: TestA (0s)\n--- PASS: TestB (0s)'");
@@ -130,6 +186,7 @@ TEST_F(FlakyTests, AnotherFlakyTestKeepsNoFileRed) {
 }
 
 TEST_F(FlakyTests, ADeletedTestIsNotFixed) {
+  PlayRunners();
   const std::string replay = "replay found/latest/smallest.seed --allow-programs --expect holds --max-events 500000";
   Script(1, "fuzz --shrink-events 300000",
          "echo '=== RUN   TestA/b\n--- FAIL: TestA (0s)\n    --- FAIL: TestA/b (0s)'; exit 1");
@@ -140,6 +197,7 @@ TEST_F(FlakyTests, ADeletedTestIsNotFixed) {
 }
 
 TEST_F(FlakyTests, AParallelSubtestThatAlwaysSkipsNeedNotRunAfterAFix) {
+  PlayRunners();
   Script(1, "fuzz --no-shrink",
          std::string("echo '=== CONT  TestA/db\n=== CONT  TestA/memory';") + kOneInFour +
              "exit 2; esac; echo '--- SKIP: TestA/db (0s)\n--- PASS: TestA/memory (0s)'");
@@ -163,6 +221,7 @@ TEST_F(FlakyTests, ATestDoesNotSeeItsExports) {
 }
 
 TEST_F(FlakyTests, AStuckTestIsNamedByAnUnfinishedLine) {
+  PlayRunners();
   EXPECT_THAT(Script(1, "run", "printf 'test_a (a.A) ... '; kill -STOP $$"), HasSubstr("deadlocks in the test test_a"));
 }
 
@@ -266,10 +325,16 @@ TEST_F(FlakyTests, AServerThatFailsEarlyUnderSomeSeedsIsAFinding) {
 TEST_F(FlakyTests, AReportOfARaceIsAViolationAlthoughTheProgramGoesOn) {
   const std::string report =
       "echo 'WARNING: DATA RACE\nRead at 0x01 by goroutine 7:\n  main.f()\n    a.go:3\n=================='";
+  MakeShell("racy", "report_atomic_races");
+  shell = "./racy";
   EXPECT_THAT(Server(1, "run", report), HasSubstr("| main.f() | a.go:3"));
   EXPECT_THAT(Script(1, "run", report), HasSubstr("| main.f() | a.go:3"));
-  EXPECT_TRUE(tools::programs::SanitizerReports().Read("test add: u.c:2:72: runtime error: overflow"));
-  EXPECT_FALSE(tools::programs::SanitizerReports().Read("12:00:01 recovered: runtime error: index out of range"));
+  tools::programs::Components components;
+  components.Add(tools::programs::Component::kUndefinedBehaviorSanitizer);
+  for (const std::string place : {"test add: u.c:2:72", "<stdin>:1:9", "u.c:2", "<unknown>", "(a.out+0x1f)"})
+    EXPECT_TRUE(tools::programs::SanitizerReports().Read(place + ": runtime error: overflow", components)) << place;
+  EXPECT_FALSE(
+      tools::programs::SanitizerReports().Read("12:00:01 recovered: runtime error: index out of range", components));
 }
 
 TEST_F(FlakyTests, ProgramsWithSanitizersRunAndTheirReportsAreViolations) {
@@ -292,6 +357,14 @@ TEST_F(FlakyTests, ProgramsWithSanitizersRunAndTheirReportsAreViolations) {
           "run -- ./" + name + " wrong >report");  // the harness would take the quotation for a report about faultline
     EXPECT_THAT(Read("report"), HasSubstr("prints a sanitizer's report")) << name;
   }
+  Exits(1, "run -- UBSAN_OPTIONS=color=always ./undefined wrong >report");
+  Server(1, "run >report", "UBSAN_OPTIONS=color=always /scenario/undefined wrong");
+  // A stripped program with its own copy of the sanitizer, which runs from the node's disk.
+  ASSERT_EQ(
+      harness::Shell("gcc -s -pthread -fsanitize=undefined -static-libubsan " + Path("a.c") + " -o " + Path("own"))
+          .code,
+      0);
+  Server(1, "run >report", "cp /scenario/own .; ./own wrong");
 }
 
 TEST_F(FlakyTests, AssertionsReachJUnitAndACampaignCanRequireThem) {

@@ -17,7 +17,9 @@ const std::string kPytest = "==== test session starts ====\n";
 
 RunnerOutput Of(const std::string& text) {
   RunnerOutput output;
-  for (const absl::string_view line : absl::StrSplit(text, '\n')) output.Read(std::string(line));
+  tools::programs::Components components;
+  for (const tools::programs::Component runner : tools::programs::kKnownRunners) components.Add(runner);
+  for (const absl::string_view line : absl::StrSplit(text, '\n')) output.Read(std::string(line), components);
   return output;
 }
 
@@ -95,18 +97,19 @@ TEST(RunnerOutput, TheReasonIsQuotedAlthoughOtherLinesFollow) {
 
 TEST(RunnerOutput, TotalsTellThatNothingWasTried) {
   for (const char* total :
-       {"1 skipped, 2 deselected in 0.01s",
-        "== 1 xfailed in 0.01s ==", "== 2 tests collected in 0.01s ==", "test result: ok. 0 passed; 0 failed",
-        "1 test, 0 benchmarks", "This program contains tests written using Google Test. You can use the",
+       {"1 skipped, 2 deselected in 0.01s", "== 1 xfailed in 0.01s ==", "== 2 tests collected in 0.01s ==",
+        "1 warning in 0.02s", "test result: ok. 0 passed; 0 failed", "1 test, 0 benchmarks",
+        "This program contains tests written using Google Test. You can use the",
         "[----------] Global test environment set-up.\n[  PASSED  ] 6 tests.",
         "--- PASS: TestA (0s)\ntesting: warning: no tests to run\nPASS",
         "== test session starts ==\na.py::b \n== no tests ran in 0.01s ==", "ss\nRan 1 test in 0.1s\nOK (skipped=2)",
         "sx\nRan 2 tests in 0.1s\nOK (skipped=1, expected failures=1)"})
     EXPECT_TRUE(Of(total).roll.HasTriedNone()) << total;
-  for (const char* total : {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s",
-                            "test result: ok. 2 passed;\ntest result: ok. 0 passed;", "[  PASSED  ] 6 tests.",
-                            "OK (3 tests)", "--- PASS: TestA (0s)\nPASS\ntesting: warning: no tests to run\nPASS",
-                            "s.\nRan 1 test in 0.1s\nOK (skipped=1)"})
+  for (const char* total :
+       {"", "1 passed, 1 skipped in 0.01s", "3 files skipped in 0.1s", "2 skipped in 0.52s were retried",
+        "test result: ok. 2 passed;\ntest result: ok. 0 passed;", "[  PASSED  ] 6 tests.", "OK (3 tests)",
+        "--- PASS: TestA (0s)\nPASS\ntesting: warning: no tests to run\nPASS",
+        "s.\nRan 1 test in 0.1s\nOK (skipped=1)"})
     EXPECT_FALSE(Of(total).roll.HasTriedNone()) << total;
 }
 

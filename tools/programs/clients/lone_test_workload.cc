@@ -22,7 +22,7 @@ constexpr core::Duration kPatienceWithTests = std::chrono::minutes(1);
 // A test may take five times as long as its control run. Then its stalls end, and it hangs if it needs that long again.
 constexpr int kTimesOfControlRun = 5;
 constexpr std::uint64_t kControlRuns = 3;
-constexpr int kStatusWithoutTests = 5;  // pytest's manual, "Exit codes"
+constexpr int kStatusWithoutTests = 5;  // pytest's manual, "Exit codes"; also unittest, since Python 3.12
 
 std::string ActivitiesOf(const std::vector<sim::programs::ThreadState>& threads) {
   constexpr std::size_t kMostThreads = 32;
@@ -46,10 +46,10 @@ class LoneTest final : public Program {
 
   void OnLogged(const std::string& line) override {
     const bool had_begun = reports_.has_begun();
-    reports_.Read(line);
+    reports_.Read(line, host().components());
     if (!had_begun && reports_.has_begun() && !output_.roll.unfinished().empty())
       test_of_report_ = output_.roll.Running();
-    output_.Read(line);
+    output_.Read(line, host().components());
   }
 
   // Nothing outside the machine can wake a thread.
@@ -67,10 +67,12 @@ class LoneTest final : public Program {
 
   bool JudgeExit(const Ending& ending) override {
     const std::string exits = WordsOf(acts::Exits{ending.exit});
+    const sim::programs::MachinePlan& plan = setup_.plan.programs->machines.front();
+    if (const auto results = FindJUnitResults(*machine(), plan.command); results && plan.kernel.is_fifth_or_later())
+      output_.Read(*results);
     if (reports_.has_begun()) {
       ReportSanitizer();
-    } else if (output_.roll.HasTriedNone() &&
-               (StatusOf(ending.exit) == 0 || StatusOf(ending.exit) == kStatusWithoutTests)) {
+    } else if (HasRunNoTest(StatusOf(ending.exit))) {
       setup_.evidence.Failed(kTheLoneTest, "command ran no test, except any that are skipped or expected to fail");
     } else if (StatusOf(ending.exit) != 0) {
       const std::string name = output_.Culprit();
@@ -89,6 +91,7 @@ class LoneTest final : public Program {
     } else if (const std::string doubt = DoubtAboutSuccess(); !doubt.empty()) {
       setup_.evidence.Failed(kTheLoneTest, doubt);
     } else {
+      has_passed_ = true;
       host().Announce(facts::AssertionHeld{});
       setup_.evidence.Acknowledged(kTheLoneTest);
     }
@@ -102,10 +105,18 @@ class LoneTest final : public Program {
     });
     return names;
   }
+  [[nodiscard]] bool has_passed_unnamed() const { return has_passed_ && output_.roll.is_blank(); }
   // A line for each thread of a test that is stuck.
   [[nodiscard]] const std::vector<std::string>& places() const { return places_; }
 
  private:
+  [[nodiscard]] bool HasRunNoTest(int status) const {
+    if (status != kStatusWithoutTests) return status == 0 && output_.roll.HasTriedNone();
+    if (host().components().Has(Component::kPytest) && output_.roll.is_blank()) return true;
+    return output_.roll.HasTriedNone() &&
+           (host().components().Has(Component::kPytest) || host().components().Has(Component::kUnittest));
+  }
+
   // The command has exited with 0. A pipe into `tee`, or a TestMain of Go, may have lost the runner's status.
   [[nodiscard]] std::string DoubtAboutSuccess() const {
     const std::vector<std::string>& command = setup_.plan.programs->machines.front().command;
@@ -114,9 +125,12 @@ class LoneTest final : public Program {
     if (roll.counts_a_failure())
       return "command exited with 0, although its test" + (failed.empty() ? "s" : " " + failed) + " failed";
     if (roll.HasSkippedAllSubtests()) return "command ran only tests whose subtests were all skipped";
-    if (std::ranges::any_of(command, AsksForListOfTests)) return "command only listed its tests";
+    const bool is_of_go = host().components().Has(Component::kGoTest);
+    if ((is_of_go || host().components().Has(Component::kGoogleTest)) &&
+        std::ranges::any_of(command, AsksForListOfTests))
+      return "command only listed its tests";
     if (!roll.unfinished().empty()) return "command ended within the test " + roll.unfinished().back();
-    if (std::ranges::any_of(command, IsOptionOfGo) && !roll.has_total_of_go())
+    if (is_of_go && std::ranges::any_of(command, IsOptionOfGo) && !roll.has_totals())
       return "command exited with 0, but without the line PASS of Go's tests";
     return "";
   }
@@ -180,7 +194,7 @@ class LoneTest final : public Program {
   std::optional<core::Duration> usual_length_;
   std::set<std::string> usually_skipped_;
   std::vector<std::string> places_;
-  bool has_failed_ = false;
+  bool has_failed_ = false, has_passed_ = false;
 };
 
 class LoneTestWorkload final : public Workload {
@@ -209,6 +223,9 @@ class LoneTestWorkload final : public Workload {
   void Finish(sim::Report& report) override {
     if (test_ == nullptr) return;
     report.programs->tests = test_->Names();
+    if (test_->has_passed_unnamed())
+      report.notes.push_back(
+          {"", "only the exit status counts, since neither a known runner nor a JUnit file names a test"});
     if (report.violation) report.violation->stack = test_->places();
   }
 

@@ -70,12 +70,21 @@ class TestProgram final : public Program {
     std::string what = "fails the test: it " + exits;
     if (!HasEarlierRules(setup_.plan)) {
       ThrowIfServersAreBlameless(ending, exits);
+      TakeNamesFromJUnit();
       if (const std::string names = failed_.Names(); !names.empty()) what += "; failed: " + names;
     }
     if (!ending.log.lines.empty()) what += "; its log ends with" + ending.log.Text(" | ");
     setup_.evidence.Failed(kTheTest, exits);
     host().Fail(facts::AssertionFailed{"c0", what}, {.signature = "fails the test: " + failed_.Signature(ending.log),
                                                      .tests = failed_.After(failed_.first())});
+  }
+
+  void TakeNamesFromJUnit() {
+    const sim::programs::MachinePlan& plan = setup_.plan.programs->machines[host().node()];
+    const std::optional<JUnitResults> results = FindJUnitResults(*machine(), plan.command);
+    if (results && plan.kernel.is_fifth_or_later() && (results->is_named || failed_.all().empty()) &&
+        std::ranges::any_of(results->cases, &JUnitCase::has_failed))
+      failed_.Replace(results->cases);
   }
 
   // No fault can have disturbed a test that has not sent a packet.

@@ -133,6 +133,15 @@ void FailedTests::Read(std::string_view printed) {
   if (AlarmOf(plain) != Alarm::kNone || absl::StrContains(plain, "FAIL")) complaint_ = line;
 }
 
+void FailedTests::Replace(const std::vector<JUnitCase>& cases) {
+  names_.clear();
+  first_.clear();
+  for (const JUnitCase& one : cases) {
+    if (one.has_failed && names_.empty()) first_ = one.name;
+    if (one.has_failed && names_.size() < kMostFailedTests) names_.insert(one.name);
+  }
+}
+
 std::vector<std::string> FailedTests::After(const std::string& culprit) const {
   constexpr std::size_t kMostOthers = 100;
   if (culprit.empty()) return {};

@@ -1,5 +1,8 @@
 // FailedTests: finds the names of the failed tests in the output of a test runner.
 //
+// These names never change a verdict, so they may come from any program. Add no further forms: a JUnit file names
+// the tests of every runner.
+//
 // A runner ends with the same line, such as "FAILED (failures=1)", whichever test has failed. So only the names tell a
 // new failure from a known one. They keep their digits, since test_1 and test_2 are different tests.
 #pragma once
@@ -12,6 +15,7 @@
 #include <vector>
 
 #include "tools/programs/log_lines.h"
+#include "tools/programs/runners/junit_file.h"
 
 namespace tools::programs {
 
@@ -25,6 +29,8 @@ class FailedTests {
  public:
   // `printed` is a line as the console keeps it.
   void Read(std::string_view printed);
+  // The results of a JUnit file take the place of the names in the output.
+  void Replace(const std::vector<JUnitCase>& cases);
 
   // Sorted, with commas. A fingerprint stands for the end of a long list. Empty: no known runner has named a test.
   [[nodiscard]] std::string Names() const;

@@ -63,7 +63,21 @@ sim::programs::TestNames RunnerOutput::Names() const {
   return roll.Names(std::move(suspects));
 }
 
-void RunnerOutput::Read(const std::string& printed) {
+void RunnerOutput::Read(const JUnitResults& results) {
+  if (!results.is_named && !roll.is_blank()) return;
+  roll = {};
+  TestRoll::Totals totals;
+  for (const JUnitCase& one : results.cases) {
+    roll.End(one.name, one.is_skipped);
+    totals.has_pass = totals.has_pass || !one.is_skipped;
+    if (one.has_failed && !std::exchange(totals.has_failure, true) && reason.empty() && !one.message.empty())
+      reason = " | " + one.message;
+  }
+  roll.Close(totals);
+  if (totals.has_failure) failed.Replace(results.cases);
+}
+
+void RunnerOutput::Read(const std::string& printed, Components& components) {
   constexpr int kLinesOfGoogleTest = 5;
   constexpr std::size_t kLongestLine = 200, kMessagesOfGo = 3;
   const std::string line = WithoutColours(WithoutJsonOfGo(printed));
@@ -72,7 +86,10 @@ void RunnerOutput::Read(const std::string& printed) {
   };
   const bool had_failed = !failed.first().empty();
   failed.Read(line);
-  roll.Read(line);
+  for (const Component runner : kKnownRunners) {
+    if (!readers_.contains(runner) && components.Has(runner)) readers_[runner] = MakeRunnerReader(runner);
+  }
+  for (const auto& [runner, reader] : readers_) reader->Read(line, roll);
 
   // Go does not mark a failure among a test's messages, so the last ones are quoted. The messages follow the verdict,
   // or with -test.v precede it.

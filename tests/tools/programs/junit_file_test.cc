@@ -1,0 +1,43 @@
+// The reader of JUnit files, on the forms that runners write.
+#include "tools/programs/runners/junit_file.h"
+
+#include <gtest/gtest.h>
+
+#include <string>
+
+namespace junit_file_test {
+namespace {
+
+std::string Cases(const std::string& xml) {
+  const auto cases = tools::programs::ReadJUnit(xml);
+  if (!cases) return "none";
+  std::string text;
+  for (const tools::programs::JUnitCase& one : *cases)
+    text += one.name + (one.has_failed ? " failed " + one.message : "") + (one.is_skipped ? " skipped" : "") + ";";
+  return text;
+}
+
+constexpr const char* kFile = R"(<?xml version="1.0"?><!-- <testcase name="old"/> -->
+<testsuites><testsuite name='a > b'>
+  <testcase classname="shop.Shop" name="pays &lt;1&gt;"><system-out><![CDATA[<failure/>]]></system-out></testcase>
+  <testcase name = 'ships' classname="ships"><failure message="1 &amp; 2">a > b</failure><error message="later"/></testcase>
+  <testcase classname="test" name="adds"/><error message="of the suite"/>
+  <testcase name="waits"><skipped/></testcase><testcase name="rests" status="disabled"/>
+  <testcase name="todo"><skipped type="todo"/><failure/></testcase>
+</testsuite></testsuites>)";
+
+TEST(JUnitFile, GivesEachCaseItsNameAndResult) {
+  const std::string cases = "shop.Shop.pays <1>;ships failed 1 & 2;adds;waits skipped;rests skipped;todo skipped;";
+  EXPECT_EQ(Cases(kFile), cases);
+  EXPECT_EQ(Cases("\xef\xbb\xbf" + std::string(kFile) + "\r\n"), cases);
+  EXPECT_EQ(Cases("<testsuite tests=\"0\"/>"), "");
+}
+
+TEST(JUnitFile, AnotherOrAnUnfinishedFileIsNone) {
+  EXPECT_EQ(Cases("<project><testsuite/></project>"), "none");
+  const std::string whole = kFile;
+  for (std::size_t size = 0; size < whole.size(); ++size) EXPECT_EQ(Cases(whole.substr(0, size)), "none") << size;
+}
+
+}  // namespace
+}  // namespace junit_file_test
