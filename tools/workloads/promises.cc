@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <array>
 #include <memory>
+#include <set>
 #include <utility>
 
+#include "sim/programs/plan.h"
 #include "sim/promise_counts.h"
 
 namespace tools {
@@ -18,6 +20,9 @@ constexpr std::size_t kMostInPlenty = 24;   // the latest change of each server,
 constexpr std::size_t kMostAtWindows = 48;  // the latest change when a fault begins or ends
 constexpr std::size_t kMostAtStops = 200;   // the latest change when a process ends
 constexpr std::size_t kLatestFew = 3;
+
+// The samples count apart from those totals. Each change that is kept as it happens is half as far again as the last.
+constexpr std::size_t kMostSamples = 100, kMostSamplesAtStop = 16, kFirstSample = 4;
 
 constexpr std::array kStopNames{"", "the shutdown", "the crash", "the power failure"};
 
@@ -56,6 +61,8 @@ bool HasStruck(const std::string& kind, const sim::Plan& plan, const sim::Report
 Promises::Promises(const sim::Plan& plan)
     : plan_(plan),
       are_tested_(plan.workload.tests_promises && (plan.windows || !plan.faults.empty())),
+      keeps_samples_(plan.programs && plan.programs->machines.front().kernel.is_fifth_or_later()),
+      next_sample_(kFirstSample),
       last_register_(plan.workload.mix.keys) {}
 
 void Promises::NoteFaults(const sim::RequestDraw& draw) {
@@ -70,6 +77,25 @@ void Promises::NoteStop(core::NodeId node, Stop stop, core::TrueTime now, const 
   for (std::size_t age = 1; age <= std::min(kLatestFew, latest_.size()); ++age)
     Keep(latest_[latest_.size() - age], kMostInPlenty);
   KeepLatest(kMostAtStops);
+  KeepSampleSinceLastStop();
+}
+
+void Promises::KeepAsSample(std::uint64_t key) {
+  if (!keeps_samples_ || samples_ == kMostSamples || std::ranges::count(kept_, key) > 0) return;
+  kept_.push_back(key);
+  ++samples_;
+}
+
+// Half of the samples are left for the changes that are still to come.
+void Promises::KeepSampleSinceLastStop() {
+  const std::size_t begin = std::exchange(sampled_until_, latest_.size());
+  const std::size_t distance = 1 + (latest_.size() - begin) / kMostSamplesAtStop;
+  std::set<std::uint64_t> overwritten;
+  for (std::size_t place = latest_.size(); place-- > begin && samples_ < kMostSamples / 2;) {
+    if (overwritten.insert(latest_[place]).second && (place - begin) % distance == 0 &&
+        latest_.size() - place > kLatestFew)
+      KeepAsSample(latest_[place]);
+  }
 }
 
 void Promises::KeepLatest(std::size_t most) {
@@ -79,7 +105,7 @@ void Promises::KeepLatest(std::size_t most) {
 }
 
 void Promises::Keep(std::uint64_t key, std::size_t most) {
-  if (kept_.size() < most && std::ranges::count(kept_, key) == 0) kept_.push_back(key);
+  if (kept_.size() - samples_ < most && std::ranges::count(kept_, key) == 0) kept_.push_back(key);
 }
 
 void Promises::Divert(core::ClientCall& call, absl::FunctionRef<std::uint64_t()> new_key) {
@@ -120,9 +146,13 @@ void Promises::NoteAcknowledged(const core::ClientCall& call, core::NodeId serve
     if (!Stores(function)) return;
     replaced_.erase(key);
     latest_.push_back(latest_of_servers_[server] = key);
+    if (latest_.size() == next_sample_) {
+      next_sample_ += next_sample_ / 2;
+      if (has_sure_promise_) KeepAsSample(key);
+    }
     if (has_sure_promise_) return;
     Keep(key, kMostAtFirst);
-    has_sure_promise_ = tries_[key] == 1 || kept_.size() >= kMostAtFirst;
+    has_sure_promise_ = tries_[key] == 1 || kept_.size() - samples_ >= kMostAtFirst;
   });
 }
 

@@ -9,6 +9,9 @@
 //   write k0   write k3   it fails
 //   read k0    read k2    until k3 has a value, since the restarted server may be stale for only a moment
 //
+// With programs, a sample of the changes in between is kept too: the 4th, 6th, 9th, 13th and so on as they happen,
+// and at each stop some of the earlier ones that nothing has overwritten, at even distances.
+//
 // A run needs a kept promise from before a fault of its harshest kind. A pause after the first write does not make up
 // for a power failure before it. Neither does a power failure of another program, nor any fault for an early shutdown,
 // operation or change of a parameter, since each of those runs code of its own.
@@ -75,12 +78,18 @@ class Promises {
 
   void Keep(std::uint64_t key, std::size_t most);
   void KeepLatest(std::size_t most);
+  void KeepAsSample(std::uint64_t key);
+  void KeepSampleSinceLastStop();
   [[nodiscard]] std::vector<Fault> HarshestFaults(const sim::Report& report) const;
   [[nodiscard]] std::vector<Fault> LastChances() const;
 
   const sim::Plan& plan_;
   bool are_tested_;
+  bool keeps_samples_;
   std::vector<std::uint64_t> kept_;
+  std::size_t samples_ = 0;                          // of the kept keys
+  std::size_t next_sample_;                          // the number of a change
+  std::size_t sampled_until_ = 0;                    // a place in `latest_`
   std::map<std::uint64_t, std::uint64_t> diverted_;  // from a drawn key to the one in use
   std::map<std::uint64_t, std::uint64_t> replaced_;  // from a new key without a value to the one before it
   std::uint64_t last_register_;

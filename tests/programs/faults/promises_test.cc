@@ -62,6 +62,16 @@ TEST(Promises, LaterWritesCoverNoLoss) {
   }
 }
 
+TEST(Promises, AWriteBetweenTheFirstAndTheLastStaysUntouched) {
+  for (const char* keys : {"keys: 1", "keys: 100000"}) {
+    Case one{.workload = absl::StrCat("consistency: 'none' reads: '0%' ", keys), .think = "5ms..10ms"};
+    one.faults = "faults { kind: 'shutdown' at: '500ms' lasts: '100ms' }";
+    EXPECT_EQ(Verdict(one.Run()), "holds") << keys;
+    one.habits = "loses_middle";
+    EXPECT_THAT(Verdict(one.Run()), HasSubstr("is lost")) << keys;
+  }
+}
+
 TEST(Promises, TheLastWriteBeforeACrashStaysUntouched) {
   Case one{.habits = "loses_last", .workload = "consistency: 'none' reads: '0%' keys: 1"};
   one.faults = "faults { kind: 'crash' when: 'Replied #12' lasts: '100ms' params { key: 'keeps' value: 'synced' } }";

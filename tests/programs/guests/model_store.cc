@@ -5,8 +5,9 @@
 //
 //   forgets       it ignores its log at a start       sessions     a lock belongs to the client's address
 //   loses_last    it ignores the log's last line      grants_all   it grants a lock that is held
-//   starts_late   it first listens after 1 s          denies       it denies each release, and each transfer of more
-//   than 1 warms_up      it ignores changes in that time     dawdles      its first request takes 1 s
+//   starts_late   it first listens after 1 s          denies       it denies each release, and each transfer above 1
+//   warms_up      it ignores changes in that time     dawdles      its first request takes 1 s
+//   loses_middle  it ignores the log's lines 11 to 30
 #include <arpa/inet.h>
 #include <fcntl.h>
 #include <sys/socket.h>
@@ -128,8 +129,11 @@ int Recover(Store& store) {
   static char text[1 << 20];
   if (read(log, text, sizeof text - 1) < 0) abort();
   const char* line = text;
+  int number = 0;
   for (const char* end = strchr(line, '\n'); end != nullptr; line = end + 1, end = strchr(line, '\n')) {
-    if (!Has("forgets") && !(Has("loses_last") && end[1] == 0)) store.Apply(string(line, end));
+    const bool is_in_middle = ++number > 10 && number <= 30;
+    if (!Has("forgets") && !(Has("loses_middle") && is_in_middle) && !(Has("loses_last") && end[1] == 0))
+      store.Apply(string(line, end));
   }
   if (ftruncate(log, line - text) != 0 || fsync(log) != 0 || fsync(open(".", O_RDONLY)) != 0) abort();
   return log;
