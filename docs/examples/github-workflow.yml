@@ -10,13 +10,14 @@ on:
 env:
   FAULTLINE: main  # prefer a tag or a commit: its packages are built once and cached
   PROGRAM: faultline  # for a protocol of your own, the program that CMake builds, such as build/ledger
-  # For servers of your own, add --allow-programs to each command. With --pack, the findings of `fuzz` replay on any
-  # machine, but the artifact then has all files that the servers read.
+  # For servers of your own, install them in a further step, and add --allow-programs to each command. With --pack, the
+  # findings of `fuzz` replay on any machine, but the artifact then has all files that the servers read.
 
 jobs:
   hunt:
     runs-on: ubuntu-latest
-    container: debian:12
+    # Docker's default profile refuses a system call that faultline needs in order to run servers.
+    container: {image: "debian:12", options: --security-opt seccomp=unconfined}
     steps:
       - if: vars.FAULTLINE_REPOSITORY == ''
         run: echo "::error::set the repository variable FAULTLINE_REPOSITORY" && exit 1

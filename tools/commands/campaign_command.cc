@@ -14,6 +14,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/os.h"
 #include "scenarios/format/program_trust.h"
+#include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
 #include "tools/commands.h"
 #include "tools/commands/campaign_engines.h"
@@ -163,6 +164,7 @@ absl::Status Retype(const Command& other, bool (*wanted)(const std::string&), st
       words.push_back(argument.name);
     for (const std::string& value : ValuesOf(argument)) {
       if (absl::Status text = CheckText(argument.name, value); !text.ok()) return text;
+      if (scenarios::IsTestCommand(value) && !argument.name.starts_with('-')) continue;  // see Fleet::test
       if (value.starts_with('-')) return Want(argument.name, "a value that does not begin with -", value);
       if (argument.name.starts_with('-')) words.push_back(argument.name);
       words.push_back(value);
@@ -199,6 +201,7 @@ void DescribeCampaign(Command& command) {
       .Required()
       .OneOf({"slurm", "kubernetes", "github"});
   const Command& fuzz = Borrow(command, "fuzz", IsSharedByShards);
+  command.TakesTest([&](const std::string& name) { return fuzz.take_test()(fleet.test = name); });
   const Command& merge = Borrow(command, "merge", IsChoiceOfMerge);
   command.AddCount("--shards", fleet.shards, "the number of shards (default: 4)");
   auto& jobs = command.Variable<std::uint64_t>() = 1;
@@ -239,6 +242,7 @@ void DescribeCampaign(Command& command) {
       "Examples:\n"
       "  faultline campaign slurm --shards 100 --for 10m --submit\n"
       "  faultline campaign kubernetes --runs 1000000 --image registry.example/faultline:1 --claim corpora\n"
+      "  faultline campaign slurm --shards 20 --for 10m -- ./my_test\n"
       "  faultline campaign github all --for 2h --image registry.example/faultline:1");
 }
 REGISTER_COMMAND(45, "campaign", "Run the shards of a fuzz campaign on Slurm, Kubernetes or GitHub", DescribeCampaign);

@@ -86,7 +86,7 @@ spec:
             - /bin/sh
             - -c
             - |-
-              @MERGE@
+              @MERGE@@SECURITY@
           volumeMounts: [{name: corpora, mountPath: /corpora}]
       volumes: [{name: corpora, persistentVolumeClaim: {claimName: '@CLAIM@'}}]
 )yaml";
@@ -177,6 +177,9 @@ std::string FuzzLine(const Fleet& fleet, const std::string& folder, const std::s
          index + "/" + std::to_string(fleet.shards) + "\" --corpus \"" + folder + "/shard-$" + index + "\"";
 }
 
+// It must end the line of `fuzz`.
+std::string TestWords(const Fleet& fleet) { return fleet.test.empty() ? "" : " " + fleet.test; }
+
 // `merge` refuses to write over the merge of fewer shards, which an earlier attempt may have left.
 std::string MergeLine(const Fleet& fleet, const std::string& folder) {
   const std::string merged = folder + "/merged", page = folder + "/report.html";
@@ -207,7 +210,7 @@ std::string SlurmScript(const Fleet& fleet) {
   return Filled(kSlurm, fleet,
                 {{"@CHOOSE_TIME@", choose_time},
                  {"@TIME@", fleet.duration ? " \"$@\"" : ""},
-                 {"@FUZZ@", ShellQuoted(FuzzLine(fleet, fleet.folder, "SLURM_ARRAY_TASK_ID"))},
+                 {"@FUZZ@", ShellQuoted(FuzzLine(fleet, fleet.folder, "SLURM_ARRAY_TASK_ID") + TestWords(fleet))},
                  {"@MERGE@", ShellQuoted(MergeLine(fleet, fleet.folder))}});
 }
 
@@ -218,7 +221,7 @@ std::string KubernetesManifest(const Fleet& fleet) {
       {{"@IMAGE@", YamlQuoted(fleet.image)},
        {"@CLAIM@", fleet.claim},
        {"@SECURITY@", fleet.runs_programs ? "\n          securityContext: {seccompProfile: {type: Unconfined}}" : ""},
-       {"@FUZZ@", ForKubernetes(FuzzLine(fleet, folder, "JOB_COMPLETION_INDEX"))},
+       {"@FUZZ@", ForKubernetes(FuzzLine(fleet, folder, "JOB_COMPLETION_INDEX") + TestWords(fleet))},
        {"@MERGE@", ForKubernetes(MergeLine(fleet, folder))}});
 }
 
@@ -244,7 +247,7 @@ std::string GithubWorkflow(const Fleet& fleet) {
                  {"@RESTORE@", cache(kGithubRestore)},
                  {"@SAVE@", cache(kGithubSave)},
                  {"@PREPARE@", prepare},
-                 {"@FUZZ@", ForGithub(FuzzLine(fleet, fleet.folder, "SHARD")) + seed},
+                 {"@FUZZ@", ForGithub(FuzzLine(fleet, fleet.folder, "SHARD")) + seed + ForGithub(TestWords(fleet))},
                  {"@MERGE@", ForGithub(MergeLine(fleet, fleet.folder))}});
 }
 

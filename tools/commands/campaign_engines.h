@@ -33,6 +33,7 @@ struct Fleet {
   std::optional<std::chrono::nanoseconds> duration = std::nullopt;
   // Some scenario runs whole programs. The default seccomp profile of containers refuses their `personality` call.
   bool runs_programs = false;
+  std::string test{};  // "-- COMMAND", quoted for a shell; empty: the shards run scenarios
 };
 
 // A shell script that submits two jobs.

@@ -44,7 +44,25 @@ TEST_F(CampaignCommand, PrintsTheTextForEachEngine) {
 
 TEST_F(CampaignCommand, ContainersAllowTheCallsOfPrograms) {
   EXPECT_THAT(Campaign("github maelstrom --runs 9 --image x").out, HasSubstr("--security-opt seccomp=unconfined"));
-  EXPECT_THAT(Campaign("kubernetes maelstrom --runs 9 --image x --claim c").out, HasSubstr("type: Unconfined"));
+  // The merge replays the findings.
+  EXPECT_THAT(Campaign("kubernetes maelstrom --runs 9 --image x --claim c").out,
+              testing::ContainsRegex("type: Unconfined.*name: merge.*type: Unconfined"));
+  EXPECT_THAT(scenarios::ReadBeginning(FAULTLINE_SOURCE_DIR "/docs/examples/github-workflow.yml", 1 << 16),
+              HasSubstr("options: --security-opt seccomp=unconfined"));
+}
+
+TEST_F(CampaignCommand, TheShardsRunATestAndTheMergeReportsItsFailure) {
+  Script(
+      "sbatch",
+      R"(for last do :; done; for shard in 0 1; do SLURM_ARRAY_TASK_ID=$shard /bin/sh -c "${last#--wrap=}" >&2; done; echo 7)");
+  Script("my_test", R"(test "$1" != 'a $b')");
+  const harness::Result result = Campaign("slurm --submit --shards 2 --runs 4 --no-shrink -- bin/my_test 'a $b'");
+  EXPECT_EQ(result.code, kAsExpected) << result.out;
+  EXPECT_THAT(result.out, HasSubstr("fails its test"));
+  EXPECT_TRUE(std::filesystem::exists(Path("campaign/report.html"))) << result.out;
+  EXPECT_THAT(Campaign("github --image x --runs 4 -- bin/my_test 1").out,
+              testing::AllOf(HasSubstr("000000000\" -- bin/my_test 1\n"), HasSubstr("seccomp=unconfined")));
+  EXPECT_EQ(Campaign("github quiet --image x -- bin/my_test").code, 3);
 }
 
 TEST_F(CampaignCommand, RefusesBadArgumentsAndWritesNothing) {
