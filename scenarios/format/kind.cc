@@ -112,7 +112,17 @@ FileKind KindOf(std::string_view beginning) {
 
 FileKind KindOfFile(const std::string& path) { return BeginningOf(path).kind; }
 
+// A component of Alloy begins as in `otelcol.receiver.otlp "in" {`.
+absl::Status InsteadOfCollectorYaml(const std::string& path) {
+  const std::string text = "\n" + std::string(core::ReadSavedText(ReadBeginning(path, kBeginning)));
+  if (!HasAny(text, {"\notelcol.receiver.", "\notelcol.processor.", "\notelcol.exporter."})) return absl::OkStatus();
+  return Say(path,
+             "is a configuration of Grafana Alloy, which faultline does not read; write its otelcol components as a "
+             "Collector's YAML, which has the same settings");
+}
+
 absl::Status InsteadOfScenario(const std::string& path) {
+  if (absl::Status alloy = InsteadOfCollectorYaml(path); !alloy.ok()) return alloy;
   const std::string file = FileAsTyped(path);
   const auto [kind, unpacks] = BeginningOf(path);
   if (kind == FileKind::kPacked) return SayUnpack(path, unpacks);

@@ -30,5 +30,6 @@ FileKind KindOfFile(const std::string& path);
 absl::Status InsteadOfScenario(const std::string& path);
 absl::Status InsteadOfSeedFile(const std::string& path);
 absl::Status InsteadOfHistory(const std::string& path);
+absl::Status InsteadOfCollectorYaml(const std::string& path);
 
 }  // namespace scenarios

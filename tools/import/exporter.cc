@@ -124,7 +124,12 @@ void CopyKafka(Block& exporter) {
 
 void CopyVendor(const Vendor& vendor, const Hop& hop, Block& exporter) {
   Findings& findings = exporter.findings;
-  Yaml merged = YamlParser().ParseScalar({.text = vendor.defaults}).value();
+  const auto parsed = [](const std::string& text) { return YamlParser().ParseScalar({.text = text}).value(); };
+  Yaml merged = parsed(vendor.defaults);
+  const Cursor queue = exporter.from["sending_queue"];
+  if (vendor.has_optional_queue && !queue.exists()) MergeYaml(merged, parsed("{sending_queue: {enabled: false}}"));
+  if (queue["batch"].exists())
+    MergeYaml(merged, parsed(absl::StrCat("{sending_queue: {batch: ", vendor.of_batch, "}}")));
   if (exporter.from.Is(Yaml::Kind::kMap)) MergeYaml(merged, *exporter.from.value);
   Block whole({&merged, exporter.from.where}, exporter.to, exporter.path, findings);
   CopySender(whole, hop);

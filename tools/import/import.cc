@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/kind.h"
 #include "scenarios/format/load.h"
 #include "scenarios/format/tier_notes.h"
 #include "tools/import/scenario_text.h"
@@ -59,6 +60,9 @@ bool CheckWithLoader(importing::Findings& findings) {
 }  // namespace
 
 absl::StatusOr<Imported> Import(const ImportOptions& options) {
+  for (const std::string& file : options.files) {
+    if (absl::Status other = scenarios::InsteadOfCollectorYaml(file); !other.ok()) return other;
+  }
   importing::Sources sources;
   importing::Findings findings;
   return ImportCollectors(FindCollectors(options, sources, findings), options, findings);

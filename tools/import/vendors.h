@@ -17,7 +17,9 @@ struct Vendor {
   const char* version;    // of the source that was read
   const char* defaults;   // where they differ from those of the common queue and retries
   bool has_own_retries = false;
-  const char* fixed = "";  // the common keys that it lacks, or does not pass on
+  const char* fixed = "";           // the common keys that it lacks, or does not pass on
+  bool has_optional_queue = false;  // it is on only if its block is written
+  const char* of_batch = "{}";      // the defaults of the queue's block `batch`, which is optional too
 };
 
 inline constexpr auto kVendors = std::to_array<Vendor>({
@@ -28,14 +30,17 @@ inline constexpr auto kVendors = std::to_array<Vendor>({
     {"doris", "0.112", "{timeout: 60s}"},
     {"googlecloud", "0.112", "{timeout: 12s, retry_on_failure: {enabled: false}}", true, "retry_on_failure"},
     {"influxdb", "0.112", "{timeout: 5s}", false, "timeout"},
-    {"jaeger", "0.68", "{timeout: 5s}"},
+    {"jaeger", "0.68", "{timeout: 5s, sending_queue: {queue_size: 5000}}"},
     {"jaegerthrift", "0.68", "{timeout: 5s, sending_queue: {enabled: false}, retry_on_failure: {enabled: false}}",
      false, "timeout sending_queue retry_on_failure"},
     {"kafka", "0.156", "{timeout: 5s, producer: {max_message_bytes: 1000000}}"},
     {"logzio", "0.156", "{timeout: 30s}"},
     {"sapm", "0.112", "{timeout: 5s}"},
     {"splunkhec", "0.112", "{timeout: 10s}"},
-    {"sumologic", "0.112", "{timeout: 30s, sending_queue: {enabled: false}}"},
+    // This row follows the pull requests 47503 and 48543.
+    {"sumologic", "0.156",
+     "{timeout: 30s, retry_on_failure: {multiplier: 1.2, max_interval: 5m, max_elapsed_time: 1h}}", false, "", true,
+     "{min_size: 1024, max_size: 2048}"},
     {"zipkin", "0.112", "{timeout: 5s}"},
 });
 

@@ -261,5 +261,22 @@ TEST_F(Import, PoliciesKeepTheirShapeButNotTheirValues) {
   Has(Refused(WithPolicies("{name: a, type: hunter2}")), {"policies[0].type: want one of"});
 }
 
+TEST_F(Import, AVendorsExporterHasItsOwnDefaults) {
+  const auto of = [this](const std::string& type, const std::string& keys) {
+    return Accepted(absl::StrReplaceAll(
+        Config(keys), {{"exporters: [otlp]", "exporters: [" + type + "]"}, {"\n  otlp:", "\n  " + type + ":"}}));
+  };
+  Has(of("sumologic", ""), {"enabled: false", "max_elapsed_time: '1h'", "max_interval: '5m'"});
+  Has(of("sumologic", "sending_queue: {queue_size: 5000}"), {"queue_size: 5000"}, {"enabled: false", "min_size"});
+  Has(of("sumologic", "sending_queue: {batch: {flush_timeout: 1s}}"), {"min_size: 1024", "max_size: 2048"});
+  Has(of("jaeger", ""), {"queue_size: 5000"});
+}
+
+TEST_F(Import, AConfigurationOfAlloyIsNamedAsSuch) {
+  Write("gateway.alloy", "// The gateway.\notelcol.receiver.otlp \"in\" {\n  grpc {}\n}\n");
+  for (const std::string command : {"import", "size --rate 100", "run"})
+    EXPECT_THAT(Exits(3, command + " gateway.alloy"), testing::HasSubstr("Grafana Alloy"));
+}
+
 }  // namespace
 }  // namespace import_test
