@@ -70,6 +70,38 @@ TEST_F(Services, APairWithoutAnyContextShowsNothing) {
   Run(0, "sends_no_context", "", "traces { exempt: 'stock' }");
 }
 
+TEST_F(Services, B3IsJudgedAndAnUnknownFormatShowsNothing) {
+  EXPECT_THAT(Run(0, "b3", "b3"), ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]"));
+  Run(1, "b3 leaks", "b3");
+  Run(1, "b3", "");
+  EXPECT_THAT(Run(2, "xray", "xray"), HasSubstr("x-amzn-trace-id"));
+}
+
+TEST_F(Services, ARouteMayEndLikeThatOfAnExport) {
+  for (const std::string path : {"/api/v1/logs", "/api/v1/metrics", "/admin/v1/traces"}) {
+    load = "workload { urls: 'http://shop:8080" + path + "?order={{marker}}' }";
+    EXPECT_THAT(Run(0, "", ""), ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]")) << path;
+    Run(1, "sends_no_context", "");
+  }
+}
+
+TEST_F(Services, AConnectionOfHttpThatCannotBeReadShowsNothing) {
+  EXPECT_THAT(Run(2, "garbles", ""), HasSubstr("from shop to stock began as HTTP"));
+}
+
+TEST_F(Services, TheProtocolOfTracesChoosesThePort) {
+  const auto port = [this](const std::string& variables) {
+    more_programs =
+        "programs { name: 'other' nodes: 1 command: 'sh -c \"echo $OTEL_EXPORTER_OTLP_ENDPOINT; read never\"' " +
+        variables + " }";
+    Run(0, "", "", "", "--logs logs");
+    return Read("logs/n2.log");
+  };
+  EXPECT_THAT(port("env: 'OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=grpc'"), HasSubstr(":4317"));
+  EXPECT_THAT(port("env: ['OTEL_EXPORTER_OTLP_TRACES_PROTOCOL=http/protobuf', 'OTEL_EXPORTER_OTLP_PROTOCOL=grpc']"),
+              HasSubstr(":4318"));
+}
+
 TEST_F(Services, ManyRejectionsWithoutASpanShowNothing) {
   const std::string longer = "--set run.duration=10s";
   Run(0, "", "rejects", "", longer);

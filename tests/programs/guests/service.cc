@@ -77,7 +77,9 @@ struct Context {
   bool is_sampled = false;
 
   [[nodiscard]] string Header() const {
-    return span.empty() ? "" : "traceparent: 00-" + trace + "-" + span + (is_sampled ? "-01\r\n" : "-00\r\n");
+    if (span.empty()) return "";
+    const string name = Has("b3") ? "b3: " : Has("xray") ? "x-amzn-trace-id: 00-" : "traceparent: 00-";
+    return name + trace + "-" + span + (Has("b3") ? "-" : "-0") + (is_sampled ? "1\r\n" : "0\r\n");
   }
 };
 
@@ -120,16 +122,19 @@ void Export() {
 
 void CallNext(const string& target, const Context& context) {
   const string request = "GET " + target + " HTTP/1.1\r\n" + (Has("sends_no_context") ? "" : context.Header()) + "\r\n";
+  if (Has("garbles")) Ask(arguments[0], "8080", "GET /other HTTP/1.1\r\nno field\r\n\r\n");
   if (arguments[0] != "-") Ask(arguments[0], "8080", Has("tls") ? "\x16\x03\x01\r\n\r\n" : request);
 }
 
 // Returns whether it accepts the request.
 bool Handle(const string& head) {
   constexpr int kServer = 2, kClient = 3;
-  const string target = WordAfter(head, " "), header = WordAfter(head, "traceparent: ");
+  const string target = WordAfter(head, " "), header = WordAfter(head, Has("b3")     ? "b3: "
+                                                                       : Has("xray") ? "x-amzn-trace-id: 00-"
+                                                                                     : "traceparent: 00-");
   Context caller;
   if (!header.empty() && !Has("reads_no_context"))
-    caller = {header.substr(3, 32), header.substr(36, 16), header.back() == '1'};
+    caller = {header.substr(0, 32), header.substr(33, 16), header.back() == '1'};
   if (Has("untraced") || target == "/healthz" || target.starts_with("/static")) {
     CallNext(target, caller);
     return true;

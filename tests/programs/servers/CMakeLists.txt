@@ -13,8 +13,13 @@ function(faultline_server_scripts)
     set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   endforeach()
 endfunction()
-faultline_server_scripts(crashes maelstrom pcap workloads)
+faultline_server_scripts(crashes junit_runners maelstrom pcap workloads)
 add_test(NAME server.postgres_errors COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/postgres_errors.py)
+
+add_test(NAME server.http_clients COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/http_clients.py ${FAULTLINE_PROGRAM}
+  $<TARGET_FILE_DIR:guest_service>)
+set_tests_properties(server.http_clients PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+add_dependencies(servers_tests guest_service)
 
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)

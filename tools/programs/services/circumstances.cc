@@ -11,13 +11,13 @@
 namespace tools::programs::services {
 namespace {
 
-// Services commonly filter these out of their traces.
+// Services commonly filter these out of their traces. But /api/v1/metrics is a resource of an API.
 bool ChecksHealth(const std::string& path) {
   constexpr std::array<absl::string_view, 12> kWords{"health",   "healthz", "healthcheck", "healthy",
                                                      "ready",    "readyz",  "readiness",   "livez",
                                                      "liveness", "metrics", "ping",        "grpc.health.v1.Health"};
   const std::vector<absl::string_view> parts = absl::StrSplit(path, '/');
-  return std::ranges::find_first_of(parts, kWords) != parts.end();
+  return !path.ends_with("/v1/metrics") && std::ranges::find_first_of(parts, kWords) != parts.end();
 }
 
 }  // namespace

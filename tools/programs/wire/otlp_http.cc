@@ -192,7 +192,7 @@ bool HasHeaderOfExport(const http::Message& request) {
 
 bool HasBodyOfExport(const http::Message& request) {
   if (grpc::IsGrpc(request)) return true;  // its path names the method
-  if (request.is_cut) return request.body.size() >= tracing::Batch::kMaxBytes;
+  if (request.is_cut) return false;
   const absl::StatusOr<std::string> body = UnpackedBody(request, tracing::Batch::kMaxBytes);
   return !body.ok() || (IsJson(request) ? HasResourcesInJson(*body) : HasResourcesInProtobuf(*body));
 }
