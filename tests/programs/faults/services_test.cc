@@ -70,6 +70,18 @@ TEST_F(Services, APairWithoutAnyContextShowsNothing) {
   Run(0, "sends_no_context", "", "traces { exempt: 'stock' }");
 }
 
+TEST_F(Services, AProxyHidesNoLostContext) {
+  const auto run = [this](int code, const std::string& shop, const std::string& query) {
+    Write("a.txtpb", "cluster { " + Service("shop", "proxy " + shop) + Service("proxy", "stock untraced") +
+                         Service("stock", "-") + "} run { duration: '3s' } workload { urls: 'http://shop:8080/buy" +
+                         query + "' }");
+    return Exits(code, "run a.txtpb --allow-programs");
+  };
+  run(0, "", "?order={{marker}}");
+  EXPECT_THAT(run(1, "sends_no_context", "?order={{marker}}"), ContainsRegex("call-tree.*from shop to proxy"));
+  EXPECT_THAT(run(2, "sends_no_context", ""), ContainsRegex("shop made [0-9]+ calls to proxy"));
+}
+
 TEST_F(Services, B3IsJudgedAndAnUnknownFormatShowsNothing) {
   EXPECT_THAT(Run(0, "b3", "b3"), ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]"));
   Run(1, "b3 leaks", "b3");

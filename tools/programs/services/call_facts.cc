@@ -30,6 +30,10 @@ class CallSupplier {
       if (call.parent != 0 && index.OwnerOf(call) == call.from) carrying_routes_.insert(RouteFrom(call));
       if (circumstances.IsClient(call.from)) load_began_ = std::min(load_began_, call.read.time);
     }
+    for (auto call = log_.calls.rbegin(); call != log_.calls.rend(); ++call) {
+      if (HasOneMarker(*call) && !circumstances.IsExempt(*call) && ReachesService(*call))
+        relays_.emplace(call->from, call->marker);
+    }
   }
 
   CallFindings Take(const Audit& audit) && {
@@ -98,8 +102,7 @@ class CallSupplier {
     if (!causes.empty() && !MayBeLinked(call)) SupplyCaused(call, causes);
   }
 
-  // A call that serves a traced request must carry a context. It is exempt if its receiver makes no spans or is a
-  // Collector.
+  // A call that serves a traced request must carry a context. It is exempt if it reaches no traced service.
   void SupplyBareCall(const WireCall& call, const std::vector<const WireCall*>& causes) {
     const bool is_traced = index_.IsTraced(call.from);
     const auto has_inner_context = [this](const WireCall* cause) {
@@ -110,7 +113,12 @@ class CallSupplier {
         (is_traced && call.from != call.to &&
          (!causes.empty() || (carrying_routes_.contains(RouteFrom(call)) && !MayBeOfOperator(call)))) ||
         (!causes.empty() && std::ranges::all_of(causes, has_inner_context));
-    if (is_owed && index_.IsTraced(call.to) && !index_.IsCollector(call.to)) TellCall(call, kUnnamedSpan, {});
+    if (is_owed && ReachesService(call)) TellCall(call, kUnnamedSpan, {});
+  }
+
+  // Its receiver makes spans, or passes the request on to one that does, as a proxy does.
+  [[nodiscard]] bool ReachesService(const WireCall& call) const {
+    return !index_.IsCollector(call.to) && (index_.IsTraced(call.to) || relays_.contains({call.to, call.marker}));
   }
 
   // The scenario's commands run on the service's node: those of the set-up before the load, and those of an operation.
@@ -185,6 +193,7 @@ class CallSupplier {
   std::map<const WireCall*, const WireCall*> first_calls_;  // of the requests that begin a trace
   std::set<std::tuple<std::string, std::string, std::string>> carrying_routes_;  // some of whose calls have a context
   std::set<std::uint64_t> roots_;                                                // among the operations
+  std::set<std::pair<std::uint32_t, std::uint64_t>> relays_;  // a node, and a marker with which it reaches a service
   std::set<std::uint32_t> linking_nodes_;
   std::set<facts::TraceId> linked_traces_, traces_of_load_;
 };

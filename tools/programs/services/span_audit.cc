@@ -31,6 +31,8 @@ class Auditor {
       if (trace.first <= circumstances_.until) missing_[id] = finder_.InTrace(id, trace);
     }
     for (const WireCall& call : log_.calls) {
+      if (index_.IsMember(call.from) && IsService(call.to) && !circumstances_.IsExempt(call))
+        callers_of_services_.insert(call.from);
       if (call.parent == 0) continue;
       if (index_.ChildOf(call)) traced_routes_.insert(RouteAt(call));
       if (index_.OwnerOf(call) != call.from) proxies_.insert(circumstances_.ProgramOf(call.from));
@@ -75,7 +77,8 @@ class Auditor {
     const WireCall& call = log_.calls[place];
     CallCounts& row = RowOf(call.from, call.to);
     ++row.calls;
-    if (IsService(call.from) && IsService(call.to)) pairs_of_services_.emplace(row.from, row.to);
+    if (IsService(call.from) && (IsService(call.to) || callers_of_services_.contains(call.to)))
+      pairs_of_services_.emplace(row.from, row.to);
     if (!call.foreign_header.empty()) DoubtForeignContext(call);
     if (call.answered && !call.was_handled && call.is_sampled && !circumstances_.IsExempt(call)) CountRejection(place);
     ++(circumstances_.IsExempt(call) ? row.exempt
@@ -225,14 +228,14 @@ class Auditor {
     return "no call could be checked: none had a sampled context and a span in its receiver";
   }
 
-  // Two traced services must pass a context in some call. Otherwise every trace breaks between them, and no span shows
-  // it.
+  // Two traced services must pass a context in some call, also through a proxy. Otherwise every trace breaks between
+  // them, and no span shows it.
   [[nodiscard]] std::string WhyPairIsUnjudged() const {
     for (const CallCounts& row : audit_.calls) {
       const bool lacks_context = row.without_context > 0 && row.without_context + row.exempt == row.calls;
       if (!lacks_context || !pairs_of_services_.contains({row.from, row.to})) continue;
       return absl::StrCat(row.from, " made ", tools::Count(row.without_context, "call"), " to ", row.to,
-                          ", and none had a trace context, although both export spans; if that is intended, add ",
+                          ", and none had a trace context, so their traces end there; if that is intended, add ",
                           "traces { exempt: \"", row.to, "\" }, or exempt the paths of those calls");
     }
     return "";
@@ -264,6 +267,7 @@ class Auditor {
   std::set<Route> traced_routes_;
   std::set<Route> sampling_routes_;  // that have made a decision of their own for a call from outside
   std::set<std::string> proxies_;
+  std::set<std::uint32_t> callers_of_services_;
   std::set<std::pair<std::string, std::string>> pairs_of_services_;         // the caller and the receiver
   std::map<std::pair<Route, std::string>, Rejections> rejections_;          // by status
   std::map<Route, std::vector<std::uint32_t>> untraced_;                    // their calls that nothing excuses
