@@ -734,13 +734,15 @@ class World : public Engine {
 
   // Whether the receiver handles the packet now. If not, the packet waits in the inbox or is dropped.
   template <class Packets, class Observer>
-  [[gnu::always_inline]] bool IsTaken(const Event& event, Packets& slab, Observer& observer) {
-    return IsReady(event.to) || IsTakenByBusy(event, slab, observer);
+  [[gnu::always_inline]] bool IsTaken(const Event& event, std::uint32_t from, Packets& slab, Observer& observer) {
+    return IsReady(event.to) || IsTakenByBusy(event, from, slab, observer);
   }
   template <class Packets, class Observer>
-  [[gnu::noinline]] bool IsTakenByBusy(const Event& event, Packets& slab, Observer& observer) {
+  [[gnu::noinline]] bool IsTakenByBusy(const Event& event, std::uint32_t from, Packets& slab, Observer& observer) {
     Hands<Observer> hands(*this, observer);
     const Readiness readiness = CheckReady(event, hands);
+    if (readiness == Readiness::kWaits && physics_.processes[event.to].pauses > 0)
+      callers_.outages.WaitsAtPausedNode(from);
     if (readiness == Readiness::kDead) {
       ++physics_.network.counts().dead;
       RecordDrop(event, Timeline::Fate::kDead);
@@ -757,7 +759,7 @@ class World : public Engine {
     // Effects are only collected while the handler runs, so the packet stays where it is.
     const auto& packet = messages[slot];
     if (!ComesThrough(event, packet.from, to, messages)) return false;
-    if (!KernelTakes(to, packet.message) && !IsTaken(event, messages, observer)) return false;
+    if (!KernelTakes(to, packet.message) && !IsTaken(event, packet.from, messages, observer)) return false;
     const core::NodeId from{packet.from};
     const std::size_t type = packet.message.index();
     ++physics_.network.counts().delivered;
@@ -901,7 +903,7 @@ class World : public Engine {
   [[gnu::noinline]] bool Ask(const Event& event, Observer& observer) {
     auto& requests = transport_.requests;
     const std::uint32_t client = ClientEndpoint(core::Number(requests[event.slot].id.client));
-    if (!ComesThrough(event, client, event.to, requests) || !IsTaken(event, requests, observer)) return false;
+    if (!ComesThrough(event, client, event.to, requests) || !IsTaken(event, client, requests, observer)) return false;
     if (causes_) RecordDelivery(event);
     const auto packet = std::move(requests[event.slot]);
     requests.Free(event.slot);

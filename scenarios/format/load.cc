@@ -98,6 +98,8 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     ReadTraces(from.traces(), to.traces.emplace());
     to.traces->topology = ReadTiers(from.traces(), *this, to.plan);
     to.plan.exporter.tcp = ExportsOverTcp(from);
+    // TCP discards a duplicate. A `like` alone does not, since its runs without a loss keep their released digests.
+    if (from.traces().transport() == "tcp") to.plan.exporter.duplicate = {};
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
               "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated services");

@@ -21,7 +21,7 @@ void Outages::Asked(std::uint32_t caller, core::TrueTime now) {
   Failed(caller);
   callers_[caller].asked_at = now;
   callers_[caller].is_open = true;
-  is_needed_ = true;
+  has_callers_ = true;
 }
 
 void Outages::Refused(std::uint32_t caller, core::TrueTime now) {
@@ -55,11 +55,10 @@ void Outages::Disabled(bool is_disabled, core::TrueTime now) {
   if (is_disabled == disabled_since_.has_value()) return;
   if (is_disabled) {
     disabled_since_ = now;
-    is_needed_ = std::ranges::any_of(callers_, [](const Caller& caller) { return caller.is_open || caller.pauses; });
     return;
   }
   std::erase_if(disabled_, [this](const Period& period) { return period.until <= served_at_; });
-  if (is_needed_) disabled_.push_back({*disabled_since_, now});
+  disabled_.push_back({*disabled_since_, now});
   disabled_since_.reset();
   enabled_at_ = now;
 }
@@ -82,10 +81,11 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   for (std::uint32_t other = 0; other < callers_.size(); ++other) {
     if (other != served && now - callers_[other].asked_at > rule_.threshold) AddToSeries(other);
   }
-  const bool is_held = is_served && IsProof(served);
+  const bool is_held = is_served && IsProof(served) && !callers_[served].met_pause;
   const core::TrueTime asked_at = is_held ? std::max(callers_[served].asked_at, served_at_) : now;
   std::vector<Period> proven = std::exchange(disabled_, {});
-  if (disabled_since_ && is_needed_) proven.push_back({*disabled_since_, now});
+  if (disabled_since_) proven.push_back({*disabled_since_, now});
+  if (!has_callers_) proven.clear();
   proven.push_back({asked_at, now});
   if (series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures))
     proven.push_back({series_.first, asked_at - series_.last <= rule_.threshold ? now : series_.last});

@@ -5,9 +5,9 @@
 //
 // * Several attempts in a row fail. The outage lasts from the start of the first to the start of the last, or to the
 //   next answer if that attempt follows closely.
-// * One attempt is served, but late.
-// * A caller waits or asks while faults have stopped or cut off too many nodes, or make all refuse. The outage is that
-//   whole period.
+// * One attempt is served, but late. One that waited at a paused node says nothing of the other nodes.
+// * Faults have stopped or cut off too many nodes, or make all refuse. The outage is that whole period, whether or
+//   not a caller has noticed it.
 //
 // An attempt proves nothing if a link lost its request or its answer by chance. For example, a caller asks at 1 s, 3 s
 // and 5 s in vain, and is served at 30 s. That is an outage from 1 s to 5 s, since nobody asked afterwards.
@@ -83,6 +83,7 @@ class Outages {
   void Left(std::uint32_t caller) { callers_[caller] = {}; }
   // A link has lost a packet by chance, and no fault had a part in that.
   void LostPacket(std::uint32_t from, std::uint32_t to, core::TrueTime now) { lost_at_[from] = lost_at_[to] = now; }
+  void WaitsAtPausedNode(std::uint32_t caller) { callers_[caller].met_pause = true; }
   // Until the first fault or answer, the cluster is still starting.
   void FaultBegan(core::TrueTime now);
   // Whether too few nodes run and reach each other, or none of them reaches a caller.
@@ -98,6 +99,7 @@ class Outages {
     bool is_open = false;     // an attempt has begun, and not ended
     bool pauses = false;      // it backs off
     bool has_failed = false;  // in its previous attempt
+    bool met_pause = false;
   };
   // The attempts that began since the last answer, and failed.
   struct Series {
@@ -135,8 +137,8 @@ class Outages {
   bool has_fault_ = false;
   std::optional<core::TrueTime> disabled_since_;
   core::TrueTime enabled_at_{};
-  bool is_needed_ = false;        // a caller has waited since `disabled_since_`
-  std::vector<Period> disabled_;  // earlier such periods, since the last long gap
+  bool has_callers_ = false;
+  std::vector<Period> disabled_;  // the earlier periods in which it was disabled, since the last long gap
   std::optional<core::TrueTime> started_at_;
   core::Duration slow_start_{};
   core::TrueTime storm_ends_ = core::TrueTime::max();

@@ -24,6 +24,7 @@ class Attempt:
     began: float
     ended: float = float("inf")
     served: bool = False
+    met_pause: bool = False
 
 
 def faults(draw, targets):
@@ -55,11 +56,17 @@ def with_spans(draw, has_tiers):
 
 
 def attempts_in(lines):
-    attempts, open_by_client = [], {}
+    attempts, open_by_client, resumed = [], {}, {}
     for time, text in lines:
         if asks := re.match(r"(c\d+)#(\d+) asks", text):
             attempts.append(Attempt(time))
             open_by_client[asks[1]] = (asks[2], attempts[-1])
+        elif pause := re.match(r"fault pause ends \[(.*)\]", text):
+            resumed.update(dict.fromkeys(pause[1].split(), time))
+        elif text.startswith("the fault phase is over"):
+            resumed.update(dict.fromkeys((f"n{number}" for number in range(5)), time))
+        elif (read := re.match(r"(c\d+)#\d+->(n\d+) Request", text)) and read[1] in open_by_client:
+            open_by_client[read[1]][1].met_pause |= resumed.get(read[2]) == time
         elif late := re.match(r"(c\d+) times out", text):
             open_by_client.pop(late[1])[1].ended = time
         elif reply := re.match(r"n\d+->(c\d+)#(\d+) Reply\{(.)", text):
@@ -104,11 +111,9 @@ def joined(periods):
 
 def outages_of(attempts, disabled, threshold):
     """By docs/development/liveness.md, for links without loss. Returns pairs of times."""
-    disabled = [(begin, end) for begin, end in disabled
-                if any(one.began <= end and one.ended > begin for one in attempts)]
     outages, since = [], 0.0
     for served in sorted((one for one in attempts if one.served), key=lambda one: one.ended):
-        until, asked = served.ended, max(served.began, since)
+        until, asked = served.ended, served.ended if served.met_pause else max(served.began, since)
         failed = [one.began for one in attempts if one is not served and since <= one.began <= until
                   and (one.ended <= until and not one.served or until - one.began > threshold)]
         if since > 0:

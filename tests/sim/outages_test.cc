@@ -119,15 +119,23 @@ TEST_F(OutagesOfCallers, EachRefusedConnectionOfAnExporterIsAnAttempt) {
   EXPECT_EQ(At(30s).longest, 12s);
 }
 
-TEST_F(OutagesOfCallers, OneAttemptProvesTheWholePeriodOfADisabledCluster) {
+TEST_F(OutagesOfCallers, ADisabledClusterHasAnOutageWhetherOrNotACallerNoticesIt) {
   outages.Disabled(true, TrueTime{2s});
   outages.Disabled(false, TrueTime{4s});  // nobody has noticed it
   outages.Disabled(true, TrueTime{5s});
   Ask({6s});
   outages.Disabled(false, TrueTime{13s});
   Serve(36s, 36s + 10ms);
-  EXPECT_EQ(At(40s).unserved, 8s);
+  EXPECT_EQ(At(40s).unserved, 10s);
   EXPECT_EQ(At(40s).longest_from, 5s);
+}
+
+TEST_F(OutagesOfCallers, AWaitAtAPausedNodeProvesNothingOfTheOthers) {
+  Ask({2s});
+  outages.WaitsAtPausedNode(kCaller);
+  outages.Served(kCaller, TrueTime{4s});
+  Serve(5s, 6s);
+  EXPECT_EQ(At(40s).unserved, 1s);
 }
 
 TEST_F(OutagesOfCallers, OverlappingProofsCountOnce) {
