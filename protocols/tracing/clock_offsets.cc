@@ -25,6 +25,31 @@ struct Link {
 };
 using Links = std::vector<std::vector<Link>>;  // by `from`
 
+constexpr std::int64_t kGrain = 1'000'000;  // some SDKs truncate timestamps to milliseconds
+
+// If more than a tenth of the calls rule the offset out, the service has several clocks. It then gets the median of
+// the calls, with an uncertainty that covers nine tenths of them.
+Link CoveringMostCalls(Link link, const std::vector<ClockEstimator::Sample>& samples) {
+  constexpr std::size_t kFewestCalls = 10;
+  const auto distance = [&](std::int64_t ahead) {
+    std::vector<std::int64_t> all;
+    for (const auto& [at_most, at_least] : samples) {
+      if (at_least) all.push_back(std::max({*at_least - ahead, ahead - at_most, std::int64_t{0}}));
+    }
+    std::sort(all.begin(), all.end());
+    return all.size() < kFewestCalls ? 0 : all[all.size() - 1 - all.size() / 10];
+  };
+  if (distance(link.ahead) <= link.uncertainty + 2 * kGrain) return link;
+  std::vector<std::int64_t> middles;
+  for (const auto& [at_most, at_least] : samples) {
+    if (at_least) middles.push_back(*at_least + (at_most - *at_least) / 2);
+  }
+  std::sort(middles.begin(), middles.end());
+  link.ahead = middles[middles.size() / 2];
+  link.uncertainty = Bounded(__int128{link.uncertainty} + distance(link.ahead));
+  return link;
+}
+
 // Quantiles instead of extremes: a few spans with wrong times must not move a clock.
 Link LinkOf(std::size_t caller, std::size_t callee, const std::vector<ClockEstimator::Sample>& samples) {
   std::vector<std::int64_t> bounds;
@@ -45,7 +70,7 @@ Link LinkOf(std::size_t caller, std::size_t callee, const std::vector<ClockEstim
   for (auto& call : calls) std::swap(call.first, call.second);
   std::sort(calls.begin(), calls.end());
   const auto [ahead, uncertainty] = calls[calls.size() / 2];
-  return {uncertainty, caller, callee, ahead};
+  return CoveringMostCalls({uncertainty, caller, callee, ahead}, samples);
 }
 
 // The least uncertain path from the reference to every service connected with it (Dijkstra 1959).
@@ -83,8 +108,7 @@ void ClockEstimator::AddCall(std::size_t caller, const SpanOutline& outer, std::
   if (caller == callee || parent.start_nanos == 0 || child.start_nanos == 0) return;
   const std::int64_t starts = offsets::Bounded(__int128{child.start_nanos} - parent.start_nanos);
   const std::int64_t ends = offsets::Bounded(__int128{child.end_nanos} - parent.end_nanos);
-  constexpr std::int64_t kGrain = 1'000'000;  // some SDKs truncate timestamps to milliseconds
-  const bool fits = parent.end_nanos > parent.start_nanos && ends - starts <= kGrain;
+  const bool fits = parent.end_nanos > parent.start_nanos && ends - starts <= offsets::kGrain;
   const bool waited = fits && outer.kind != SpanKind::kProducer && inner.kind != SpanKind::kConsumer;
   samples_[{caller, callee}].push_back({starts, waited ? std::optional(std::min(starts, ends)) : std::nullopt});
 }

@@ -19,7 +19,8 @@ namespace {
 std::string HostName(const faultline::otlp::Resource& resource) {
   for (const char* key : {"host.name", "k8s.node.name", "k8s.pod.name", "service.instance.id"}) {
     for (const auto& attribute : resource.attributes()) {
-      if (attribute.key() == key && !attribute.value().string_value().empty()) return attribute.value().string_value();
+      const std::string& name = attribute.value().string_value();
+      if (attribute.key() == key && !name.empty() && name != "localhost") return name;
     }
   }
   return "";
