@@ -58,11 +58,31 @@ void FoldRepeats(std::vector<LikeActs>& groups, const sim::Timeline& timeline) {
   }
 }
 
+// A leader sends a span to all of its followers.
+void FoldReceivers(std::vector<LikeActs>& groups, const sim::Timeline& timeline) {
+  std::map<std::tuple<std::string, std::string, std::set<std::uint64_t>>, std::vector<LikeActs*>> alike;
+  for (LikeActs& group : groups) {
+    const Line& line = group.first.line;
+    if (line.kind == Kind::kMessage && !group.is_folded && !group.spans.empty() &&
+        line.event + 1 < timeline.events.size())
+      alike[{line.text, group.first.rest, group.spans}].push_back(&group);
+  }
+  for (const auto& [key, receivers] : alike) {
+    std::set<Lane> nodes;
+    for (const LikeActs* one : receivers) nodes.insert(one->first.line.lanes.front());
+    if (nodes.size() <= kMostNamed) continue;
+    receivers.front()->first.line.remark =
+        "so do " + Count(nodes.size() - 1, "other node") + ", until " + Rounded(receivers.back()->first.line.time);
+    for (LikeActs* one : receivers) one->is_folded = one != receivers.front();
+  }
+}
+
 }  // namespace
 
 std::vector<Line> LinesOfActs(std::vector<SpanAct> acts, const sim::Timeline& timeline, bool is_alone) {
   std::vector<LikeActs> groups = GroupByEvent(std::move(acts));
   FoldRepeats(groups, timeline);
+  FoldReceivers(groups, timeline);
   std::vector<Line> lines;
   for (auto& [act, spans, is_folded] : groups) {
     if (is_folded) continue;

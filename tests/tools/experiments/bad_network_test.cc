@@ -1,5 +1,6 @@
 // Many collectors on a bad network give true numbers, and a fault can say what happened in an incident.
 #include <cstdint>
+#include <filesystem>
 #include <string>
 
 #include "absl/strings/str_replace.h"
@@ -123,6 +124,16 @@ TEST_F(BadNetwork, OneCollectorThatIsCutOffIsNoOutage) {
               AllOf(SizeIs(5), Each(0)));
 }
 
+TEST_F(BadNetwork, RareExportsNeitherInventNorHideAnOutage) {
+  Write("s.txtpb",
+        "cluster { protocol: 'gossip' } traces { generated { services: 3 every: '100ms' } exporter { like: 'sdk' } } "
+        "faults { kind: 'pause' at: '9s' lasts: '3s' targets: 'n1' }");
+  const std::string run = "run s.txtpb --seeds 1..20 --format json";
+  EXPECT_THAT(NumbersOf(Exits(0, run), "longest_outage_ns"), AllOf(SizeIs(20), Each(0)));
+  EXPECT_THAT(NumbersOf(Exits(0, run + " --set faults[0].targets=all --set faults[0].lasts=2s"), "longest_outage_ns"),
+              AllOf(SizeIs(20), Each(Gt(kSecond))));
+}
+
 TEST_F(BadNetwork, CompareCountsOnlySpansThatNeverArrive) {
   const std::string compare = "compare " + Field("late-answers.txtpb") + " --protocols gossip --seed 1 --set expect=";
   EXPECT_THAT(Exits(0, compare), Not(ContainsRegex("dropped|lost at")));
@@ -216,6 +227,14 @@ TEST_F(BadNetwork, AnSdkLosesNoSpanToALostPacket) {
 TEST_F(BadNetwork, TcpChangesNoRunThatLosesNoPacket) {
   EXPECT_EQ(TextsOf(Json(0, "slow-backend"), "digest"),
             TextsOf(Json(0, "slow-backend", "--set traces.transport=messages"), "digest"));
+}
+
+TEST_F(BadNetwork, TcpDiscardsADuplicateOfTheNetwork) {
+  Write("s.txtpb",
+        "cluster { protocol: 'gossip' network { duplicate: '10%' } } expect { max_duplicated: '0%' } "
+        "traces { generated { services: 3 every: '100ms' } transport: 'tcp' }");
+  Exits(0, "run s.txtpb --seeds 1..3");
+  Exits(1, "run s.txtpb --seeds 1..3 --set traces.transport=messages");
 }
 
 TEST_F(BadNetwork, ASeedFileKeepsItsTransport) {
@@ -331,6 +350,13 @@ TEST_F(BadNetwork, AStoryOfManyNodesKeepsItsVerbs) {
   EXPECT_THAT(Read("s.svg"), AllOf(HasSubstr("all 100 nodes crash"), ContainsRegex(">9[0-9] others<")));
 }
 
+TEST_F(BadNetwork, ManyReceiversOfASpanShareALine) {
+  Write("s.txtpb",
+        "cluster { protocol: 'raft' nodes: 40 disk { write_back: '30s' } } traces { generated { services: 1 } } "
+        "faults { kind: 'crash' at: '2s' lasts: '1s' targets: 'all' } run { duration: '4s' }");
+  EXPECT_THAT(Exits(1, "run s.txtpb"), ContainsRegex("receives the span from [^\n]*so do [23][0-9] other nodes"));
+}
+
 TEST_F(BadNetwork, AnElectionAmongAThousandServersOverflowsNoBound) {
   const std::string said = Said(2, "thousand-collectors", "--set run.max_events=500000");
   EXPECT_THAT(said, AllOf(HasSubstr("budget of 500000 events"), Not(HasSubstr("VIOLATED"))));
@@ -345,6 +371,15 @@ TEST_F(BadNetwork, TracesFindsTheHostWithAWrongClock) {
     return AllOf(Gt(offset - kSecond / 100), Lt(offset + kSecond / 100));
   };
   EXPECT_THAT(NumbersOf(json, "offset_ns"), ElementsAre(is_about(0), is_about(0), is_about(-2 * kSecond)));
+}
+
+TEST_F(BadNetwork, CallsThatDisagreeGiveNoTightOffset) {
+  std::filesystem::copy_file(Field("four-hosts.jsonl"), Path("named.jsonl"));
+  Write("unnamed.jsonl",
+        absl::StrReplaceAll(Read("named.jsonl"), {{"host.name", "other"}, {"service.instance.id", "another"}}));
+  const std::string json = Exits(0, "traces unnamed.jsonl --format json");
+  EXPECT_THAT(NumbersOf(json, "offset_ns"), Each(AllOf(Gt(-kSecond / 100), Lt(kSecond / 100))));
+  EXPECT_THAT(NumbersOf(json, "uncertainty_ns"), testing::Contains(Gt(kSecond)));
 }
 
 }  // namespace
