@@ -128,6 +128,8 @@ std::string Commented(const std::string& code, const std::string& comment) {
   return text + line + "\n";
 }
 
+ParametersOfProtocol parameters_of_protocol = nullptr;
+
 // A name that the user may have meant.
 struct Offer {
   Described candidate;
@@ -152,7 +154,8 @@ void OfferFields(const std::string& block, std::string_view guess, std::vector<O
     if (!offered.insert(entry.field).second && !is_own && !is_below) continue;
     int bonus = is_own ? kOwn : (is_below ? kBelow : 0) - kPerLevel * static_cast<int>(DepthOf(entry.path));
     if (entry.field->message_type() != nullptr && guess.find('_') != std::string_view::npos) bonus -= kOwn;
-    offers.push_back({{name, entry.description, around, bonus, !is_own},
+    const bool is_foreign = !block.empty() && !entry.path.starts_with(block.substr(0, block.find('.')));
+    offers.push_back({{name, entry.description, around, bonus, !is_own, is_foreign && DepthOf(entry.path) > 1},
                       is_own ? "\"" + name + "\"" : entry.path,
                       MeaningOf(entry, is_own ? name : entry.path)});
   }
@@ -207,7 +210,18 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
     });
   }
   if (block != "cluster") return offers;
-  // Only the protocol knows its parameters, so any name may be one.
+  const auto* const cluster = dynamic_cast<const faultline::scenarios::Cluster*>(&message);
+  if (cluster != nullptr && parameters_of_protocol != nullptr) {
+    const std::vector<Described> parameters = parameters_of_protocol(cluster->protocol());
+    for (const Described& parameter : parameters) {
+      const std::string begin = "config { key: \"" + parameter.name + "\" value: ";
+      offers.push_back({{parameter.name, parameter.description, "", kOwn - kPerLevel, true},
+                        begin + "... }",
+                        {begin + "\"" + parameter.context + "\" }", parameter.description}});
+    }
+    if (!parameters.empty()) return offers;
+  }
+  // While the protocol is unknown, any name may be one of its parameters.
   constexpr int kUnconfirmed = -45;
   const std::string key = Printable(guess), text = "config { key: \"" + key + "\" value: ... }";
   offers.push_back({{key, "", "", kUnconfirmed}, text});
@@ -232,17 +246,45 @@ std::vector<Offer> MeantIn(const Message& message, const std::string& block, std
   return meant;
 }
 
-// What the suggestions from other blocks mean, and then all that this block has.
-std::string MeaningsIn(const Message& message, const std::string& block, const std::vector<Offer>& meant) {
-  std::vector<Described> remote, own;
-  for (const Offer& offer : meant) {
-    if (offer.candidate.is_remote) remote.push_back(offer.meaning);
+// `traces { tiers { name: "gateway" batch { timeout: "200ms" } } }`: the field in its blocks, with what those require.
+// Empty if it is no field, or its blocks require nothing.
+std::string ExampleOf(const std::string& path) {
+  const auto target = std::ranges::find(AllFields(), path, &FieldEntry::path);
+  if (target == AllFields().end()) return "";
+  std::string text, closing;
+  bool has_requirement = false;
+  for (const FieldEntry& entry : AllFields()) {
+    const bool is_required =
+        entry.path != path && entry.description.starts_with("required") && path.starts_with(BlockOf(entry.path) + ".");
+    has_requirement = has_requirement || is_required;
+    if (path.starts_with(entry.path + ".")) {
+      absl::StrAppend(&text, entry.field->name(), " { ");
+      closing += " }";
+    } else if (is_required && &entry < &*target) {
+      text += MeaningOf(entry, std::string(entry.field->name())).name + " ";
+    }
   }
+  return has_requirement ? text + MeaningOf(*target, std::string(target->field->name())).name + closing : "";
+}
+
+std::vector<Described> MeaningsOfFields(const std::string& block) {
+  std::vector<Described> own;
   for (const FieldEntry& entry : AllFields()) {
     if (BlockOf(entry.path) == block) own.push_back(MeaningOf(entry, std::string(entry.field->name())));
   }
+  return own;
+}
+
+// What the suggestions from other blocks mean, and then all that this block has.
+std::string MeaningsIn(const Message& message, const std::string& block, const std::vector<Offer>& meant) {
+  std::vector<Described> remote, own = MeaningsOfFields(block);
+  for (const Offer& offer : meant) {
+    if (offer.candidate.is_remote) remote.push_back(offer.meaning);
+  }
+  const std::string example = meant.empty() ? "" : ExampleOf(meant.front().text);
   for (const Offer& parameter : ParametersOf(message, "")) own.push_back(parameter.meaning);
-  return MeaningLines(remote) + "\n  its only fields are:" + MeaningLines(own);
+  return MeaningLines(remote) + (example.empty() ? "" : "\n    as in: " + example) +
+         "\n  its only fields are:" + MeaningLines(own);
 }
 
 }  // namespace
@@ -338,6 +380,12 @@ const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Mes
   if (meant.empty() || !meant.front().text.starts_with('"')) return nullptr;
   return type.FindFieldByName(meant.front().candidate.name);
 }
+
+std::string FieldLinesOf(std::string_view block) {
+  return MeaningLines(field_guide::MeaningsOfFields(field_guide::PlainPath(block)));
+}
+
+void SuggestParameters(ParametersOfProtocol parameters) { field_guide::parameters_of_protocol = parameters; }
 
 std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number) {
   const auto entry = std::ranges::find(AllFields(), &field, &FieldEntry::field);

@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/message.h"
+#include "scenarios/format/meaning.h"
 
 namespace scenarios {
 
@@ -37,6 +38,13 @@ std::string UnknownFieldText(const google::protobuf::Message& message, std::stri
 // The first of those suggestions, if it is a field of this block. Otherwise null.
 const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Message& message, std::string_view block,
                                                      std::string_view name);
+
+// Indented lines, each after a line break, that say what the fields of that block mean.
+std::string FieldLinesOf(std::string_view block);
+
+// Lets the suggestions include the parameters of a protocol, which only a higher layer knows. `context` is the default.
+using ParametersOfProtocol = std::vector<Described> (*)(const std::string& protocol);
+void SuggestParameters(ParametersOfProtocol parameters);
 
 // How to write a bare number for this field of text: "1%" for 0.01. It is the number itself if no unit is known.
 std::string WithUnitOf(const google::protobuf::FieldDescriptor& field, const std::string& number);

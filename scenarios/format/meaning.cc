@@ -29,7 +29,7 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "offset skew step jump shift",
     "clock time",
     "ntp chrony discipline",
-    "disk storage volume fs io",
+    "disk storage volume fs io durable sector",
     "sync fsync flush",
     "full enospc space capacity quota size",
     "wipe erase empty amnesia",
@@ -66,10 +66,11 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "job thread parallel parallelism worker cpu core",
     "save output out write export",
     "corpus folder directory dir output out",
-    "format json csv yaml",
+    "format json csv yaml output report",
     "for time timeout duration budget",
     "keep continue",
-    "verbose debug",
+    "verbose verbosity debug level detail",
+    "recording trace log dump",
     "quiet silent",
     "replay reproduce repro rerun repeat",
     "shrink minimize minimise reduce simplify",
@@ -122,7 +123,8 @@ using Guess = std::map<std::string, std::set<std::string>>;  // its stems, with 
 // The points of a word of the guess, by where it occurs.
 constexpr int kInName = 100, kSynonymInName = 70, kInContext = 60, kSynonymInContext = 45, kInDescription = 40,
               kSynonymInDescription = 10;
-constexpr int kForWholeName = 40;  // if the guess accounts for every word of the name
+constexpr int kForWholeName = 40;    // if the guess accounts for every word of the name
+constexpr int kForLackingWord = 20;  // "disk_corruption" is nearer to `bit_rot` than to `disk_full`
 constexpr int kEnough = 40;
 
 int PointsOf(const Guess& guess, const Described& candidate) {
@@ -130,7 +132,7 @@ int PointsOf(const Guess& guess, const Described& candidate) {
                               description = StemsOf(candidate.description);
   std::set<std::string> matched;
   int points = 0;
-  bool is_described = false;
+  bool is_described = false, is_named = false, lacks_word = false;
   for (const auto& word : guess) {
     const auto is_synonym = [&word](const std::string& other) { return word.second.contains(other); };
     const auto in = [&](const std::set<std::string>& words, int itself, int synonym) {
@@ -143,12 +145,14 @@ int PointsOf(const Guess& guess, const Described& candidate) {
     const int own = std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
                               in(description, kInDescription, kSynonymInDescription)});
     if (candidate.is_remote && own <= kSynonymInDescription) return 0;
+    is_named |= name.contains(word.first) || context.contains(word.first);
+    lacks_word |= own == 0;
     points += own;
   }
-  if (matched.empty() && !is_described) return 0;
+  if ((matched.empty() && !is_described) || (candidate.is_foreign && !is_named)) return 0;
   const auto share = static_cast<int>(kForWholeName * matched.size() / std::max<std::size_t>(name.size(), 1));
   points = points / static_cast<int>(guess.size()) + share;
-  return points < kEnough ? 0 : points + candidate.bonus;
+  return points < kEnough ? 0 : points + candidate.bonus - (lacks_word ? kForLackingWord : 0);
 }
 
 }  // namespace

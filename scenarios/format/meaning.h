@@ -14,9 +14,10 @@ namespace scenarios {
 struct Described {
   std::string name;
   std::string description{};
-  std::string context{};   // further words that belong to the name, such as the blocks around a field
-  int bonus = 0;           // added to a match, for a candidate that is near at hand
-  bool is_remote = false;  // it matches only if it accounts for every word of the guess
+  std::string context{};    // further words that belong to the name, such as the blocks around a field
+  int bonus = 0;            // added to a match, for a candidate that is near at hand
+  bool is_remote = false;   // it matches only if it accounts for every word of the guess
+  bool is_foreign = false;  // of another subject: synonyms alone do not match it
 };
 
 // The places of at most `most` candidates that match, the best first. Those far behind the best are left out.

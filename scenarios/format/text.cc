@@ -202,8 +202,15 @@ void TextReader::ReadValue(Message& message, const FieldDescriptor& field, const
 void TextReader::ReadBlock(Message& message, const FieldDescriptor& field, const std::string& list,
                            const std::string& path, const Token& at) {
   const Token open = tokens_.Take();
-  if (!open.Is('{') && !open.Is('<'))
-    return Lose(at, path, absl::StrCat("want a block, as in ", field.name(), " { ... }, got ", Got(open)));
+  if (!open.Is('{') && !open.Is('<')) {
+    const std::size_t earlier = mistakes_.size();
+    Lose(at, path, absl::StrCat("want a block, as in ", field.name(), " { ... }, got ", Got(open)));
+    const std::string fields = FieldLinesOf(list);
+    if (mistakes_.size() > earlier && !fields.empty())
+      mistakes_.back() +=
+          (field.is_repeated() ? "\n  write one block for each; its fields are:" : "\n  its fields are:") + fields;
+    return;
+  }
   const google::protobuf::Reflection& reflection = *message.GetReflection();
   Message& inner =
       *(field.is_repeated() ? reflection.AddMessage(&message, &field) : reflection.MutableMessage(&message, &field));

@@ -16,6 +16,7 @@
 #include "scenarios/format/meaning.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
+#include "tools/binding/catalog.h"
 #include "tools/commands/command.h"
 #include "tools/commands/pages.h"
 #include "tools/support/build_info.h"
@@ -281,11 +282,20 @@ std::string TakeTestCommand(int& argc, char** argv) {
   return absl::StrJoin(words, " ");
 }
 
+std::vector<scenarios::Described> ParametersToSuggest(const std::string& protocol) {
+  std::vector<scenarios::Described> parameters;
+  const auto entry = Catalog().find(protocol);
+  if (entry == Catalog().end()) return parameters;
+  for (const Parameter& one : entry->second.parameters) parameters.push_back({one.name, one.help, one.fallback});
+  return parameters;
+}
+
 // Returns the result of `execute` for the chosen command, or `Done` if help or an error was printed instead.
 Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)) {
   if (argc > 0 && std::filesystem::path(argv[0]).filename() != "faultline") {
     scenarios::SetProgramName(ShellQuoted(argv[0]));
   }
+  scenarios::SuggestParameters(ParametersToSuggest);
   CLI::App root("A deterministic simulator for distributed systems: same scenario, same seed, same run.",
                 ProgramName());
   root.formatter_fn(HelpOf);

@@ -58,7 +58,10 @@ class NameCheck {
     }
     const std::size_t earlier = problems_.size();
     Add(path, absl::NotFoundError("no " + what + " \"" + name + "\"" + choice));
-    if (problems_.size() > earlier) problems_.back() += scenarios::MeaningsOfClosest(name, known);
+    if (problems_.size() == earlier) return;
+    const std::string meanings = scenarios::MeaningsOfClosest(name, known);
+    problems_.back() += meanings;
+    if (what == "fault" && !meanings.empty()) problems_.back() += "\n  all kinds: " + absl::StrJoin(Names(known), ", ");
   }
   void Add(const std::string& path, const absl::Status& status) {
     if (!status.ok() && problems_.size() < kMostProblems)

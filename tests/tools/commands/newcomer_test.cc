@@ -39,6 +39,16 @@ TEST_F(Newcomer, AWrongFieldNamesTheNearestMeaningAndTheFieldsOfItsBlock) {
   EXPECT_THAT(ErrorOf("cluster { nodse: 3 }"), HasSubstr("did you mean \"nodes\"?"));
 }
 
+TEST_F(Newcomer, ASuggestionIsWholeEnoughToBeAccepted) {
+  EXPECT_THAT(ErrorOf("cluster { protocol: 'raft' heartbeat_period: '1s' }"), HasSubstr("config { key: \"heartbeat"));
+  EXPECT_THAT(ErrorOf("cluster { protocol: 'raft' flavour: 'x' }"), Not(HasSubstr("key: \"flavour")));
+  EXPECT_THAT(ErrorOf("traces { sampling_rate: '10%' }"),
+              HasSubstr("as in: traces { tiers { name: \"gateway\" probabilistic_sampler {"));
+  EXPECT_THAT(ErrorOf("cluster { regions: 3 }"), ContainsRegex("one block for each.*name: .*nodes: "));
+  EXPECT_THAT(ErrorOf("faults { kind: 'crash' at: '1s' probability: '10%' }"), Not(HasSubstr("traces.")));
+  EXPECT_THAT(ErrorOf("faults { kind: 'disk_corruption' at: '1s' }"), ContainsRegex("did you mean [^?]*bit_rot"));
+}
+
 TEST_F(Newcomer, AFieldInTheWrongPlaceNamesItsPath) {
   EXPECT_THAT(ErrorOf("network { loss: '1%' }"), HasSubstr("did you mean cluster.network"));
   EXPECT_THAT(ErrorOf("seed: '1'"), HasSubstr("did you mean run.seed"));
