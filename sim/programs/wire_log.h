@@ -148,6 +148,7 @@ struct TracesReport {
   std::vector<std::string> urls{};  // of the load, by a request's key
   // The subjects of the stories: of the first lost span, and of a call with a wrong context.
   std::optional<TraceSubject> lost{}, miscarried{};
+  std::vector<std::string> signatures{};  // of the violations of traces; each only names a service
 };
 
 }  // namespace sim::programs

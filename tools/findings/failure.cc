@@ -8,6 +8,8 @@
 #include "invariants/traits.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
+#include "sim/programs/report.h"
+#include "sim/programs/wire_log.h"
 
 namespace tools {
 namespace failures {
@@ -74,6 +76,7 @@ std::optional<Failure> FailureOf(const sim::Report& report) {
   std::vector<std::string> tests(details.tests.size());
   std::ranges::transform(details.tests, tests.begin(),
                          [](const std::string& test) { return scenarios::Printable(test); });
+  const auto& traces = sim::programs::ReportOf(report).traces;
   return Failure{report.violation->monitor,
                  scenarios::Printable(details.signature),
                  std::move(tests),
@@ -81,7 +84,8 @@ std::optional<Failure> FailureOf(const sim::Report& report) {
                  report.violation->kind,
                  !report.known_gap.empty(),
                  false,
-                 scenarios::FaultingFunction(*report.violation)};
+                 scenarios::FaultingFunction(*report.violation),
+                 traces && std::ranges::count(traces->signatures, details.signature) > 0};
 }
 
 bool IsRecorded(const Failure& recorded, const std::optional<Failure>& now) {
@@ -106,6 +110,7 @@ bool FailsAlike(const Failure& original, const std::optional<Failure>& now) {
 }
 
 bool IsFoundAgain(const Failure& recorded, const std::optional<Failure>& now) {
+  if (now && now->names_only_service && now->invariant == recorded.invariant && !now->is_known_gap) return true;
   return FailsAlike(recorded, now) ||
          (now && (failures::FailsNamedCheck(recorded, *now) ||
                   (failures::HaveFunctions(recorded, *now) && recorded.function == now->function)));

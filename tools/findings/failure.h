@@ -20,8 +20,9 @@ struct Failure {
   std::string assertion{};              // of a program
   std::optional<std::uint32_t> kind{};  // which of the invariant's checks failed; a stored failure has none
   bool is_known_gap = false;
-  bool is_unreachable = false;  // a stored assertion says that its place is never reached, so a fix may remove it
-  std::string function{};       // see scenarios::FaultingFunction
+  bool is_unreachable = false;      // a stored assertion says that its place is never reached, so a fix may remove it
+  std::string function{};           // see scenarios::FaultingFunction
+  bool names_only_service = false;  // its signature; a stored failure does not know it
 
   // "restart: panic: entry * is missing", or "no-crash: in Append"
   [[nodiscard]] std::string Name() const;
@@ -50,7 +51,7 @@ bool FailsSameCheck(const Failure& original, const std::optional<Failure>& now);
 // For the shrinker of programs: the same key, or two wrong reads.
 bool FailsAlike(const Failure& original, const std::optional<Failure>& now);
 // For a repeated search, which meets the scenario's other bugs too: it fails alike, or in the recorded test,
-// assertion or function.
+// assertion or function. Services share their code, and a run blames only the first one, so any service will do.
 bool IsFoundAgain(const Failure& recorded, const std::optional<Failure>& now);
 
 }  // namespace tools

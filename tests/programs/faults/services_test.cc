@@ -131,6 +131,23 @@ TEST_F(Services, AKillIsCountedAndAGracefulStopMustFlush) {
   EXPECT_THAT(Run(1, "", "never_flushes", Fault("shutdown", "stock")), HasSubstr("it stopped gracefully at 1.4"));
 }
 
+TEST_F(Services, AFlushInOneServiceIsNoFix) {
+  std::filesystem::copy_file(GUESTS "/service", Path("service"));
+  const auto habits = [this](const std::string& shop, const std::string& stock) {
+    Write("shop.sh", "exec /scenario/service stock " + shop);
+    Write("stock.sh", "exec /scenario/service - " + stock);
+  };
+  Write("a.txtpb",
+        "cluster { programs { name: 'shop' nodes: 1 command: 'sh {{scenario}}/shop.sh' } "
+        "programs { name: 'stock' nodes: 1 command: 'sh {{scenario}}/stock.sh' } } run { duration: '2s' } "
+        "faults { kind: 'shutdown' at: '1400ms' lasts: '100ms' targets: 'any' }" +
+            load);
+  habits("never_flushes", "");
+  Exits(1, "fuzz a.txtpb --allow-programs --no-shrink");
+  habits("", "never_flushes");
+  EXPECT_THAT(Exits(1, "replay found/latest/first.seed --allow-programs --expect holds"), HasSubstr("not fixed"));
+}
+
 TEST_F(Services, ACallInFlightBelongsToTheProcessThatWasKilled) {
   Run(0, "", "", "faults { kind: 'shutdown' every: '200ms' lasts: '1ms' targets: 'shop' }",
       "--set workload.think=1ms --seeds 1..12");

@@ -121,7 +121,8 @@ void Export() {
 // --- the service ---
 
 void CallNext(const string& target, const Context& context) {
-  const string request = "GET " + target + " HTTP/1.1\r\n" + (Has("sends_no_context") ? "" : context.Header()) + "\r\n";
+  const string request =
+      "GET " + target + " HTTP/1.1\r\nHost: next\r\n" + (Has("sends_no_context") ? "" : context.Header()) + "\r\n";
   if (Has("garbles")) Ask(arguments[0], "8080", "GET /other HTTP/1.1\r\nno field\r\n\r\n");
   if (arguments[0] != "-") Ask(arguments[0], "8080", Has("tls") ? "\x16\x03\x01\r\n\r\n" : request);
 }

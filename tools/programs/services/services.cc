@@ -144,6 +144,7 @@ class ServicesWorkload final : public Workload {
     traces_->miscarried = subject;
     monitor.details.nodes = {core::NodeId{subject.node}};
     monitor.details.signature = "a wrong context in " + circumstances_.ProgramOf(subject.node);
+    traces_->signatures.push_back(monitor.details.signature);
     if (!subject.call) return;
     const WireCall& call = setup_.wire->log().calls[*subject.call];
     const std::string marker = MarkerText(call.marker);
@@ -170,6 +171,7 @@ class ServicesWorkload final : public Workload {
     if (violated == nullptr) return;
     violated->details.nodes = {core::NodeId{first->holder}};
     violated->details.signature = circumstances_.ProgramOf(first->holder) + " loses spans";
+    traces_->signatures.push_back(violated->details.signature);
   }
 
   void TellStamps(TellFact tell) const {
