@@ -39,7 +39,12 @@ namespace faultline::scenarios {
 // RapidCheck calls it once, with its final counterexample. It is a template so that a user's own overload wins.
 template <std::same_as<SeedFile> Run>
 void showValue(const Run& run, std::ostream& out) {  // NOLINT(readability-identifier-naming): RapidCheck's name
-  out << ::tools::internal::ReportFailedProperty(run);
+  std::string option;                                // so that the command repeats only this property
+#ifdef GTEST_TEST
+  if (const auto* test = ::testing::UnitTest::GetInstance()->current_test_info())
+    option = std::string("--gtest_filter=") + test->test_suite_name() + "." + test->name();
+#endif
+  out << ::tools::internal::ReportFailedProperty(run, option);
 }
 
 }  // namespace faultline::scenarios

@@ -26,6 +26,7 @@ build/collectors_test >out 2>&1 || :
 cat out
 says 'FAILED  . Collectors.KeepEverySpan'
 says 'acknowledges the span'
+says '^replay .*--gtest_filter=Collectors.KeepEverySpan'
 again=$(sed -n 's/^replay  *//p' out)
 sh -c "$again" >out 2>&1 || :
 says '^replayed '

@@ -47,11 +47,12 @@ std::string StoryOf(const std::string& path) {
 }
 
 // The test program has the user's protocols and invariants, which `faultline` may lack.
-std::string CommandsFor(const std::string& path, const scenarios::SeedFile& run) {
+std::string CommandsFor(const std::string& path, const scenarios::SeedFile& run, const std::string& option) {
   std::error_code error;
   const std::string self = std::filesystem::read_symlink("/proc/self/exe", error).string();
-  std::string text = absl::StrCat("replay        ", kVariable, "=", ShellQuoted(path), " ",
-                                  error ? "YOUR-TEST" : ShellQuoted(self), "\n");
+  std::string text =
+      absl::StrCat("replay        ", kVariable, "=", ShellQuoted(path), " ", error ? "YOUR-TEST" : ShellQuoted(self),
+                   option.empty() ? "" : " " + ShellQuoted(option), "\n");
   if (EntryFor(run).origin == Origin::kShipped) text += "look          faultline view " + ShellQuoted(path) + "\n";
   return text;
 }
@@ -59,7 +60,7 @@ std::string CommandsFor(const std::string& path, const scenarios::SeedFile& run)
 }  // namespace
 }  // namespace failed_property
 
-std::string ReportFailedProperty(const scenarios::SeedFile& run) {
+std::string ReportFailedProperty(const scenarios::SeedFile& run, const std::string& option) {
   std::string path = failed_property::PathToReplay();
   if (!path.empty() && run.has_expected())
     return "\n" + failed_property::StoryOf(path) + "replayed      " + path + "\n";
@@ -69,8 +70,9 @@ std::string ReportFailedProperty(const scenarios::SeedFile& run) {
   path = (std::filesystem::current_path(ignored) / absl::StrCat(run.name(), "-", run.seed(), ".seed")).string();
   if (const absl::Status saved = scenarios::SaveSeedFile(path, *smallest); !saved.ok())
     return absl::StrCat(saved.message(), "\n", scenarios::PrintSeedFile(*smallest));
-  return absl::StrCat("\n", failed_property::StoryOf(path), CauseText(*smallest, {}), "wrote         ",
-                      ShellQuoted(path), "\n", failed_property::CommandsFor(path, *smallest));
+  return absl::StrCat("the smallest run that fails like this one:\n", failed_property::StoryOf(path),
+                      CauseText(*smallest, {}), "wrote         ", ShellQuoted(path), "\n",
+                      failed_property::CommandsFor(path, *smallest, option));
 }
 
 std::optional<scenarios::SeedFile> RunToReplay(const std::string& protocol, const std::string& scenario) {

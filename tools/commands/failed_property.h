@@ -9,8 +9,8 @@
 namespace tools::internal {
 
 // Shrinks the run as `faultline shrink` does, and writes its seed file into the current folder. Returns the story, and
-// the commands that repeat it.
-std::string ReportFailedProperty(const scenarios::SeedFile& run);
+// the commands that repeat it. `option` makes the test program run only this property.
+std::string ReportFailedProperty(const scenarios::SeedFile& run, const std::string& option = "");
 
 // The seed file that the variable FAULTLINE_REPLAY names, if it is of this scenario and protocol. Throws
 // std::invalid_argument if it cannot be read.
