@@ -75,9 +75,9 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
   const auto note = [&](const char* field, const std::vector<std::size_t>& places, const char* remedy) {
     if (!places.empty())
       notes.push_back(
-          {field, absl::StrCat("spared victims of faults[", absl::StrJoin(places, ","), "]", remedy), true});
+          {field, absl::StrCat("kept faults[", absl::StrJoin(places, ","), "] from hitting some nodes", remedy), true});
   };
-  note("cluster.disk.budget", by_budget, "; \"unrestricted\" spares none");
+  note("cluster.disk.budget", by_budget, "; \"unrestricted\" lets them hit all");
   note("run.keep_quorum", by_quorum, "");
 }
 

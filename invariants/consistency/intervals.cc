@@ -116,10 +116,11 @@ class Register {
   }
   // Describes the classic stale read. The evidence for the newer value is the return of its write or of a read.
   std::string Stale(const Cluster& old, const Cluster& fresh) const {
-    std::string sentence = Words(Name(old.last_called), " although ", Name(fresh.write), ", called after ",
-                                 Name(old.write), " had returned, ");
-    if (fresh.first_returned == fresh.write) return sentence + "had returned before it was called";
-    return sentence + Words("had been seen: ", Name(fresh.first_returned), " had returned before it was called");
+    const std::string sentence = Words(Name(old.last_called), " although ", Name(fresh.write), " ");
+    const std::string order = "; that write was called after " + Name(old.write) + " had returned";
+    if (fresh.first_returned == fresh.write) return sentence + "had returned before it was called" + order;
+    return sentence + Words("had been seen: ", Name(fresh.first_returned), " had returned before it was called") +
+           order;
   }
   // "1 was there before 2, since …": why `b` cannot entirely precede `a`.
   std::string Separately(const Cluster& a, const Cluster& b) const {

@@ -316,7 +316,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
   for (const auto& [kind, runs] : results.further) {
     text += "              and " + Grouped(runs) + " more of " + kind.second + " by " + kind.first + "\n";
   }
-  return text + "  digest      " + core::ToHex(results.digests) + " of all runs, in any order\n" +
+  return text + "  digest      " + core::ToHex(results.digests) + " of all runs together\n" +
          DoubtsText(results.demands, results.max_undecided, true, style);
 }
 

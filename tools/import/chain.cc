@@ -113,9 +113,10 @@ class Tree {
     findings_.tier = hops_[place].name;
     if (edge.certain || !edge.route.delivers || (edge.to == nullptr && edge.route.exporter.balances())) return;
     const char* backend = hops_[place].exits.size() == 1 ? "the backend" : "another backend";
-    findings_.Assumed(edge.route.exporter.config.where,
-                      absl::StrCat("sends to ", edge.to == nullptr ? backend : edge.to->name),
-                      "--link " + edge.from->name + "=TIER");
+    findings_.Assumed(
+        edge.route.exporter.config.where,
+        absl::StrCat("sends to ", edge.to == nullptr ? backend : edge.to->name, ", and to no other Collector"),
+        "--link " + edge.from->name + "=TIER");
   }
 
   // The edges of all levels, if `first` is the first level of a failover and each level is one exporter to a backend.

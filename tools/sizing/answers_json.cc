@@ -1,4 +1,4 @@
-// The answers as one JSON object. docs/collectors/own-pipeline.md lists its names.
+// The answers as one JSON object. docs/development/collector.md lists its names.
 #include "tools/sizing/answers_report.h"
 #include "tools/views/json_fields.h"
 

@@ -93,7 +93,10 @@ class AnswersPage {
     if (const std::size_t backends = subject_.options.outage_targets.size(); backends > 1)
       text += Count(backends, "backend") + ", each of which counts its own losses, ";
     const SeedRange seeds = subject_.options.seeds;
-    return absl::StrCat(text, Grouped(answers_.rate), " spans/s; ranges are over seeds ", seeds.first, "..", seeds.last,
+    return absl::StrCat(text, Grouped(answers_.rate), " spans/s, ",
+                        seeds.first == seeds.last ? absl::StrCat("seed ", seeds.first)
+                                                  : absl::StrCat("seeds ", seeds.first, "..", seeds.last,
+                                                                 "; a range is from the best seed to the worst"),
                         "\n");
   }
 
@@ -193,7 +196,7 @@ class AnswersPage {
 
   void AddAssumptions() {
     std::vector<std::string> lines = Assumptions(subject_, output_.verbose);
-    if (!output_.verbose) lines.emplace_back("--verbose names their options");
+    if (!output_.verbose) lines.emplace_back("--verbose shows the option that changes each assumption");
     AddLines("assumed", lines);
   }
 

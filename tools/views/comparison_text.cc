@@ -308,7 +308,7 @@ Field RecoveryTimeout(const Lapses& lapses) {
 
 void AddLapses(Rows& rows) {
   rows.Heading("outages: times in which no caller was served, although callers kept trying");
-  rows.Add("  protocol's time to recover",
+  rows.Add("  recovery timeout, as configured",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
   rows.Add("  share of the fault phase", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
@@ -344,13 +344,13 @@ void AddHealing(Rows& rows) {
     };
     time("  median", &Spread::Median);
     time("  longest", &Spread::Longest);
-    rows.Add("  runs that ended before it", [=](const ProtocolResult& standing) {
+    rows.Add("  runs that ended too soon to tell", [=](const ProtocolResult& standing) {
       return Field{"", Grouped(standing.measures.healing.*not_yet), Tone::kPlain};
     });
   };
   rows.Heading("recovery: time from the end of the faults to the next commit");
   add(&Healing::committed, &Healing::not_yet);
-  rows.Add("  runs with no commit due", [](const ProtocolResult& standing) {
+  rows.Add("  runs with nothing to commit", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.healing.not_needed), Tone::kPlain};
   });
   rows.Heading("recovery: time from the end of the faults until all nodes have applied that commit");
@@ -533,8 +533,8 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
   }
   AddIncidents(comparison, rows);
   const std::string notes = NotesText(comparison, style);
-  return scenarios::Printable(comparison.scenario) + "  " + SeedsText(comparison) + "  the same faults for " +
-         Count(comparison.standings.size(), "protocol") + "\n\n" +
+  return scenarios::Printable(comparison.scenario) + "  " + SeedsText(comparison) +
+         "  the same faults, at the same nodes, for " + Count(comparison.standings.size(), "protocol") + "\n\n" +
          TableText(rows.rows(), comparison.standings.size(), style) +
          (histories ? "\n" + TheoremText(comparison) : "") + (notes.empty() ? "" : "\n" + notes);
 }

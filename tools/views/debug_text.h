@@ -40,8 +40,7 @@ inline std::string CoreLine(const std::string& file, const sim::Violation& viola
 // Follows the moment of a violation that its invariant has reported later than it happened.
 inline std::string EarlierCauseText(const sim::Violation& violation) {
   const std::optional<core::Duration>& cause = violation.details.cause_at;
-  return cause && !violation.details.nodes.empty() && *cause < violation.time ? ", for a step at " + Seconds(*cause)
-                                                                              : "";
+  return cause && !violation.details.nodes.empty() && *cause < violation.time ? ", caused at " + Seconds(*cause) : "";
 }
 
 // A line for each function of a crash.

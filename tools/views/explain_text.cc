@@ -68,7 +68,7 @@ std::string MarksText(const DeliveryMarks& marks) {
   if (marks.duplicate_of != 0) text += "; duplicate of event " + std::to_string(marks.duplicate_of);
   if (marks.late()) text += "; late: sent " + sent + ", " + Seconds(marks.delay) + " earlier";
   if (marks.overtaken_by != 0) text += ", overtaken by event " + std::to_string(marks.overtaken_by);
-  if (marks.before_sync) text += marks.late() ? "; sent before a sync" : "; sent before a sync, " + sent;
+  if (marks.before_sync) text += "; the sender's writes were not on disk yet" + (marks.late() ? "" : " " + sent);
   return text.replace(0, 2, "(") + ")";
 }
 
@@ -157,9 +157,10 @@ std::string WholePercent(std::uint64_t part, std::uint64_t whole) {
 
 std::string After(const Explanation& explanation, const Odds& odds) {
   constexpr std::size_t kRoom = 50;
-  if (odds.after_event == 0) return "fail with another seed";
-  return "fail if they equal this run up to event " + Grouped(odds.after_event) + " (" +
-         Readable(story::WithFewerFields(WithNodeNames(odds.what, explanation.report.node_names), {}, kRoom)) + ")";
+  if (odds.after_event == 0) return "of the runs with another seed fail too";
+  return "of the runs that repeat this one up to event " + Grouped(odds.after_event) + " (" +
+         Readable(story::WithFewerFields(WithNodeNames(odds.what, explanation.report.node_names), {}, kRoom)) +
+         ") fail too";
 }
 
 std::string BeliefsText(const Explanation& explanation, bool whole) {
@@ -351,10 +352,12 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
   if (ablation.more > 0) text += "  and " + Grouped(ablation.more) + " more\n";
   for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kSetting); ++i) {
     const std::string setting = scenarios::DescribePart(file, Part::kSetting, i);
-    if (!file.has_stalls() || !setting.starts_with("cluster.threads.stall")) text += "  " + setting + "\n";
+    if (!file.has_stalls() || !setting.starts_with("cluster.threads.stall"))
+      text += "  with the setting " + setting + "\n";
   }
   if (const std::string& model = file.scenario().cluster().kernel().file_system(); !model.empty())
-    text += "  cluster.kernel.file_system  " + scenarios::Printable(model) + " (the mildest on which it was seen)\n";
+    text += "  with the setting cluster.kernel.file_system  " + scenarios::Printable(model) +
+            " (the mildest on which it was seen)\n";
   return file.scenario().has_traces() ? text + LoadText(file, "  ") : text;
 }
 

@@ -101,7 +101,8 @@ std::string SearchText(const SearchCheck& check) {
                           Grouped(check.needed), " runs, without this failure; --max-events lets it go further");
       break;
     case SearchCheck::Result::kClean:
-      text = absl::StrCat("the search that found it made ", Grouped(check.runs), " runs again, without this failure");
+      text = absl::StrCat("the search that found it was repeated with ", Grouped(check.runs),
+                          " runs, and none had this failure");
       break;
   }
   if (check.others > 0) {

@@ -44,7 +44,7 @@ TEST(BriefMessages, AnEarlyMistakeIsMarkedAndDebuggedWhereItHappened) {
   const harness::Workspace here;
   here.Write("s.txtpb", kStaleLease);
   const std::string report = here.Exits(1, "run s.txtpb");
-  EXPECT_THAT(report, ContainsRegex("for a step at 2.505511 s.* 3478 +2.505511s \\* n0 permits read c4#36"
+  EXPECT_THAT(report, ContainsRegex("caused at 2.505511 s.* 3478 +2.505511s \\* n0 permits read c4#36"
                                     ".*--break-at 3478\n"));
   for (const absl::string_view line : absl::StrSplit(report, '\n')) EXPECT_LE(line.size(), 110U) << line;
 }
