@@ -85,6 +85,8 @@ TEST_F(Services, AProxyHidesNoLostContext) {
 TEST_F(Services, B3IsJudgedAndAnUnknownFormatShowsNothing) {
   EXPECT_THAT(Run(0, "b3", "b3"), ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]"));
   Run(1, "b3 leaks", "b3");
+  EXPECT_THAT(Run(1, "b3 skips", "b3"), HasSubstr("whole-traces"));
+  EXPECT_THAT(Run(0, "b3", "b3"), ContainsRegex("client +shop +[1-9][0-9] +[1-9]"));
   Run(1, "b3", "");
   EXPECT_THAT(Run(2, "xray", "xray"), HasSubstr("x-amzn-trace-id"));
 }

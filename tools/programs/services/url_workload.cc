@@ -1,5 +1,5 @@
 // A client takes the URLs in turn, on a connection that it keeps alive. In every other round its requests have a
-// sampled traceparent, so that their entry into the system can be judged. In the rest, the services begin the traces.
+// sampled context, so that their entry into the system can be judged. In the rest, the services begin the traces.
 #include "tools/programs/services/url_workload.h"
 
 #include <map>
@@ -27,15 +27,24 @@ tracing::TraceContext ContextOfMarker(std::uint64_t marker) {
   return {{marker, marker}, {kOfClients | marker}, tracing::kSampled};
 }
 
+// Each service finds the context in the format that it reads. A propagator of B3 must read both of its forms
+// (OpenTelemetry specification, "Propagators API", "B3 Extract").
+std::string ContextFields(std::uint64_t marker, const sim::programs::KernelPlan& kernel) {
+  const tracing::TraceContext context = ContextOfMarker(marker);
+  const std::string of_w3c = "traceparent: " + tracing::FormatTraceparent(context) + "\r\n";
+  const std::string trace = tracing::ToHex(context.trace), span = tracing::ToHex(context.parent);
+  if (!kernel.is_fifth_or_later()) return of_w3c;
+  return absl::StrCat(of_w3c, "b3: ", trace, "-", span, "-1\r\nuber-trace-id: ", trace, ":", span, ":0:01\r\n");
+}
+
 // A request without a marker is a test for readiness.
-std::string RequestText(const UrlPlan& url, std::uint64_t marker, bool has_context) {
+std::string RequestText(const UrlPlan& url, std::uint64_t marker, const std::string& context) {
   const std::string word = marker == 0 ? "ready" : MarkerText(marker);
   const auto marked = [&](const std::string& text) {
     return absl::StrReplaceAll(text, {{std::string(sim::programs::kMarkerPlaceholder), word}});
   };
   std::string fields = absl::StrCat("Host: ", url.host, ":", url.port, "\r\nX-Request-Id: ", word, "\r\n");
-  if (has_context)
-    absl::StrAppend(&fields, "traceparent: ", tracing::FormatTraceparent(ContextOfMarker(marker)), "\r\n");
+  fields += context;
   const std::string body = marked(url.body);
   if (!body.empty()) {
     const bool is_json = body.front() == '{' || body.front() == '[';
@@ -61,7 +70,9 @@ class UrlClient final : public PipelineEnd {
     const std::uint64_t marker = id.sequence * kMarkersPerSequence + core::Number(id.client);
     const UrlPlan& url = urls_[request.key];
     ++statuses_[request.key][0];
-    Send({id, request.key, core::Number(request.node), host_.now()}, RequestText(url, marker, round % 2 == 0));
+    const std::string context =
+        round % 2 == 0 ? ContextFields(marker, setup_.plan.programs->machines.front().kernel) : "";
+    Send({id, request.key, core::Number(request.node), host_.now()}, RequestText(url, marker, context));
   }
 
   std::optional<std::string> TryFirstWrite() override {
@@ -69,7 +80,7 @@ class UrlClient final : public PipelineEnd {
     const core::Duration patience = task_ ? setup_.plan.workload.timeout : kPause;
     if (why_unready_ && host_.now() - tried_at_ >= patience) {
       tried_at_ = host_.now();
-      Send({{}, 0, urls_.front().nodes.front(), tried_at_}, RequestText(urls_.front(), 0, false));
+      Send({{}, 0, urls_.front().nodes.front(), tried_at_}, RequestText(urls_.front(), 0, ""));
     }
     return why_unready_;
   }
