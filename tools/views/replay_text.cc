@@ -158,6 +158,10 @@ std::string ReplayLines(const Replayed& replayed, const std::string& explanation
                          : "this run and " + Grouped(replayed.fix->held) + " others hold",
                      search.result == SearchCheck::Result::kClean ? ", and the search no longer finds it" : "",
                      others > 0 ? ", but " + Count(others, "run") + " had another failure" : ""));
+    const std::vector<std::string>& failed = replayed.recorded.tests;
+    if (!failed.empty() && sim::programs::ReportOf(replayed.report).tests.tried.empty())
+      clauses.insert(clauses.begin() + 1,
+                     "check that " + failed.front() + " still runs, since its runner names no test that passes");
   }
   return absl::StrJoin(clauses, "\n    ") + "\n" + replay_text::ProgramsLine(replayed);
 }

@@ -152,6 +152,14 @@ TEST_F(FlakyTests, ACheckThatNoLongerRunsIsNotFixed) {
   EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
 }
 
+TEST_F(FlakyTests, ABriefRunnerIsSaidToHideSkips) {
+  PlayRunners();
+  Script(1, "run --save x.seed", "echo '--- FAIL: TestA (0s)\nFAIL'; exit 1");
+  EXPECT_THAT(Script(0, "run", "echo PASS"), HasSubstr("only with -test.v"));
+  EXPECT_THAT(Exits(0, "replay x.seed --allow-programs --expect holds --max-events 500000"),
+              HasSubstr("check that TestA still runs"));
+}
+
 TEST_F(FlakyTests, ASleepDoesNotFixARace) {
   const std::string replay = "replay found/latest/smallest.seed --allow-programs --expect holds";
   Script(1, "fuzz --shrink-events 1000000", "exec ./races oversells");

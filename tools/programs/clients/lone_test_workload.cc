@@ -105,7 +105,12 @@ class LoneTest final : public Program {
     });
     return names;
   }
-  [[nodiscard]] bool has_passed_unnamed() const { return has_passed_ && output_.roll.is_blank(); }
+  // Empty unless the command has passed without naming a test.
+  [[nodiscard]] std::string WhyOnlyStatusCounts() const {
+    if (!has_passed_ || !output_.Names().tried.empty()) return "";
+    if (output_.roll.is_blank()) return "neither a known runner nor a JUnit file names a test";
+    return host().components().Has(Component::kGoTest) ? "Go tells of skipped tests only with -test.v" : "";
+  }
   // A line for each thread of a test that is stuck.
   [[nodiscard]] const std::vector<std::string>& places() const { return places_; }
 
@@ -223,9 +228,8 @@ class LoneTestWorkload final : public Workload {
   void Finish(sim::Report& report) override {
     if (test_ == nullptr) return;
     report.programs->tests = test_->Names();
-    if (test_->has_passed_unnamed())
-      report.notes.push_back(
-          {"", "only the exit status counts, since neither a known runner nor a JUnit file names a test"});
+    if (const std::string why = test_->WhyOnlyStatusCounts(); !why.empty())
+      report.notes.push_back({"", "only the exit status counts, since " + why});
     if (report.violation) report.violation->stack = test_->places();
   }
 
