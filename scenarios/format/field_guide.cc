@@ -144,6 +144,11 @@ Described MeaningOf(const FieldEntry& entry, const std::string& name) {
 
 constexpr int kOwn = 35, kBelow = 10, kPerLevel = 8;  // bonuses
 
+bool IsOfPrograms(const std::string& path) {
+  return path.starts_with("cluster.programs.") || path.starts_with("cluster.kernel.") ||
+         path.starts_with("cluster.threads.");
+}
+
 // The fields of the block count most, then those below it, and shallow ones more than deep ones. A guess of
 // several words seldom means a whole block.
 void OfferFields(const std::string& block, std::string_view guess, std::vector<Offer>& offers) {
@@ -158,6 +163,7 @@ void OfferFields(const std::string& block, std::string_view guess, std::vector<O
     offers.push_back({{name, entry.description, around, bonus, !is_own, is_foreign && DepthOf(entry.path) > 1},
                       is_own ? "\"" + name + "\"" : entry.path,
                       MeaningOf(entry, is_own ? name : entry.path)});
+    if (!is_own && IsOfPrograms(entry.path)) offers.back().meaning.description.insert(0, "only for programs: ");
   }
 }
 
@@ -267,10 +273,15 @@ std::string ExampleOf(const std::string& path) {
   return has_requirement ? text + MeaningOf(*target, std::string(target->field->name())).name + closing : "";
 }
 
+// A block has a second line, with the names of its own fields.
 std::vector<Described> MeaningsOfFields(const std::string& block) {
   std::vector<Described> own;
   for (const FieldEntry& entry : AllFields()) {
-    if (BlockOf(entry.path) == block) own.push_back(MeaningOf(entry, std::string(entry.field->name())));
+    if (BlockOf(entry.path) != block) continue;
+    own.push_back(MeaningOf(entry, std::string(entry.field->name())));
+    const Descriptor* const type = entry.field->message_type();
+    if (type != nullptr && type != faultline::scenarios::Parameter::descriptor())
+      own.push_back({"", "with " + absl::StrJoin(FieldNames(*type), ", ")});
   }
   return own;
 }
@@ -377,7 +388,8 @@ const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Mes
   const google::protobuf::Descriptor& type = *message.GetDescriptor();
   const std::vector<field_guide::Offer> meant =
       field_guide::MeantIn(message, field_guide::PlainPath(block), name, FieldNames(type));
-  if (meant.empty() || !meant.front().text.starts_with('"')) return nullptr;
+  const auto is_own = [](const field_guide::Offer& offer) { return offer.text.starts_with('"'); };
+  if (meant.empty() || !is_own(meant.front()) || std::ranges::count_if(meant, is_own) > 1) return nullptr;
   return type.FindFieldByName(meant.front().candidate.name);
 }
 

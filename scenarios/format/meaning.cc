@@ -15,10 +15,11 @@ namespace {
 
 // Each line has words that engineers use for the same thing. It knows nothing of fields, kinds or options.
 constexpr auto kSynonyms = std::to_array<std::string_view>({
-    "crash kill die death fail failure restart reboot down terminate sigkill power outage",
+    "crash kill die death fail failure restart reboot down terminate sigkill power outage failover",
     "shutdown stop drain graceful sigterm",
     "pause freeze suspend sigstop gc hang stall",
     "partition split isolate isolation netsplit disconnect cut brain blackhole",
+    "direction asymmetric oneway unidirectional",
     "loss lose lost drop dropped discard",
     "packet message msg network net link",
     "latency delay lag rtt slow ping",
@@ -34,12 +35,14 @@ constexpr auto kSynonyms = std::to_array<std::string_view>({
     "full enospc space capacity quota size",
     "wipe erase empty amnesia",
     "duration length lasts long time for until",
+    "lasts heal recover recovery downtime",
     "every interval period frequency rate repeat periodic poll",
     "at start begin after",
     "when trigger on condition event",
     "kind type action class",
     "protocol algorithm consensus algo",
     "node replica server member host instance peer collector machine",
+    "read write get put",
     "target victim node who affected",
     "chance probability share rate percent percentage ratio fraction likelihood prob",
     "client user concurrency caller worker",
@@ -127,11 +130,18 @@ constexpr int kForWholeName = 40;    // if the guess accounts for every word of 
 constexpr int kForLackingWord = 20;  // "disk_corruption" is nearer to `bit_rot` than to `disk_full`
 constexpr int kEnough = 40;
 
+// "time_limit" may mean `duration`, and "timeout_ms" `timeout`.
+bool IsQualifier(const std::string& stem) {
+  static const std::set<std::string> qualifiers =
+      StemsOf("max limit total enable enabled use initial ms millis secs seconds pct percent");
+  return qualifiers.contains(stem);
+}
+
 int PointsOf(const Guess& guess, const Described& candidate) {
   const std::set<std::string> name = StemsOf(candidate.name), context = StemsOf(candidate.context),
                               description = StemsOf(candidate.description);
   std::set<std::string> matched;
-  int points = 0;
+  int points = 0, counted = 0;
   bool is_described = false, is_named = false, lacks_word = false;
   for (const auto& word : guess) {
     const auto is_synonym = [&word](const std::string& other) { return word.second.contains(other); };
@@ -144,6 +154,8 @@ int PointsOf(const Guess& guess, const Described& candidate) {
     is_described |= word.first.size() >= kShortestStem && description.contains(word.first);
     const int own = std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
                               in(description, kInDescription, kSynonymInDescription)});
+    if (own == 0 && IsQualifier(word.first)) continue;
+    ++counted;
     if (candidate.is_remote && own <= kSynonymInDescription) return 0;
     is_named |= name.contains(word.first) || context.contains(word.first);
     lacks_word |= own == 0;
@@ -151,7 +163,7 @@ int PointsOf(const Guess& guess, const Described& candidate) {
   }
   if ((matched.empty() && !is_described) || (candidate.is_foreign && !is_named)) return 0;
   const auto share = static_cast<int>(kForWholeName * matched.size() / std::max<std::size_t>(name.size(), 1));
-  points = points / static_cast<int>(guess.size()) + share;
+  points = points / std::max(counted, 1) + share;
   return points < kEnough ? 0 : points + candidate.bonus - (lacks_word ? kForLackingWord : 0);
 }
 

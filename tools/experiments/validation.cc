@@ -5,6 +5,7 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "invariants/consistency/check.h"
@@ -58,10 +59,28 @@ class NameCheck {
     }
     const std::size_t earlier = problems_.size();
     Add(path, absl::NotFoundError("no " + what + " \"" + name + "\"" + choice));
-    if (problems_.size() == earlier) return;
-    const std::string meanings = scenarios::MeaningsOfClosest(name, known);
-    problems_.back() += meanings;
-    if (what == "fault" && !meanings.empty()) problems_.back() += "\n  all kinds: " + absl::StrJoin(Names(known), ", ");
+    if (problems_.size() > earlier) problems_.back() += scenarios::MeaningsOfClosest(name, known);
+  }
+  // A guess such as "asymmetric_partition" or "leader_crash" may also name a parameter or a target.
+  void RefuseKind(const std::string& path, const std::string& name, const std::vector<FaultEntry>& kinds) {
+    std::vector<scenarios::Described> known, parameters;
+    known.reserve(kinds.size());
+    for (const FaultEntry& kind : kinds) known.push_back({kind.name, kind.summary});
+    const std::size_t earlier = problems_.size();
+    Refuse(path, "fault", name, known);
+    const auto is_typo = [&](const FaultEntry& kind) { return scenarios::IsTypo(name, kind.name); };
+    if (problems_.size() == earlier || std::ranges::any_of(kinds, is_typo)) return;
+    std::string& text = problems_.back();
+    for (const std::size_t best : scenarios::ClosestInMeaning(name, known, 1)) {
+      for (const Parameter& one : kinds[best].parameters)
+        parameters.push_back({"params { key: \"" + one.name + "\" value: \"" + one.fallback + "\" }", one.help});
+      if (!parameters.empty()) text += "\n  " + kinds[best].name + " takes:" + scenarios::MeaningLines(parameters);
+    }
+    for (const sim::Target& target : sim::Targets()) {
+      if (absl::StrContains("_" + name + "_", "_" + std::string(target.name) + "_"))
+        text += "\n  any kind is aimed with `targets: \"" + std::string(target.name) + "\"`";
+    }
+    text += "\n  all kinds: " + absl::StrJoin(Names(known), ", ");
   }
   void Add(const std::string& path, const absl::Status& status) {
     if (!status.ok() && problems_.size() < kMostProblems)
@@ -249,7 +268,7 @@ void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults
     const std::size_t before = check.problems();
     const auto entry = std::ranges::find(known, faults[i].kind, &FaultEntry::name);
     if (entry == known.end()) {
-      check.Refuse(path + ".kind", "fault", faults[i].kind, DescribedBy(known, &FaultEntry::summary));
+      check.RefuseKind(path + ".kind", faults[i].kind, known);
       continue;
     }
     CheckParameters(check, path + ".params", entry->name, faults[i].params, entry->parameters);

@@ -49,6 +49,15 @@ TEST_F(Newcomer, ASuggestionIsWholeEnoughToBeAccepted) {
   EXPECT_THAT(ErrorOf("faults { kind: 'disk_corruption' at: '1s' }"), ContainsRegex("did you mean [^?]*bit_rot"));
 }
 
+TEST_F(Newcomer, AGuessOfSeveralWordsMayNameAParameterOrATarget) {
+  EXPECT_THAT(ErrorOf("faults { kind: 'asymmetric_partition' at: '1s' }"), HasSubstr("params { key: \"direction\""));
+  EXPECT_THAT(ErrorOf("faults { kind: 'leader_failover' at: '1s' }"),
+              AllOf(HasSubstr("did you mean \"crash"), HasSubstr("targets: \"leader\"")));
+  EXPECT_THAT(ErrorOf("time_limit: '1s'"), ContainsRegex("did you mean [^?]*run.duration"));
+  EXPECT_THAT(ErrorOf("faults { kind: 'crash' every: '2s' recover_after: '1s' }"),
+              AllOf(ContainsRegex("did you mean [^?]*lasts"), Not(HasSubstr("want one of"))));
+}
+
 TEST_F(Newcomer, AFieldInTheWrongPlaceNamesItsPath) {
   EXPECT_THAT(ErrorOf("network { loss: '1%' }"), HasSubstr("did you mean cluster.network"));
   EXPECT_THAT(ErrorOf("seed: '1'"), HasSubstr("did you mean run.seed"));
