@@ -58,12 +58,12 @@ void FoldRepeats(std::vector<LikeActs>& groups, const sim::Timeline& timeline) {
   }
 }
 
-// A leader sends a span to all of its followers.
+// A leader sends a span to all of its followers, and each stores it.
 void FoldReceivers(std::vector<LikeActs>& groups, const sim::Timeline& timeline) {
   std::map<std::tuple<std::string, std::string, std::set<std::uint64_t>>, std::vector<LikeActs*>> alike;
   for (LikeActs& group : groups) {
     const Line& line = group.first.line;
-    if (line.kind == Kind::kMessage && !group.is_folded && !group.spans.empty() &&
+    if ((line.kind == Kind::kMessage || line.detail == Detail::kReplica) && !group.is_folded && !group.spans.empty() &&
         line.event + 1 < timeline.events.size())
       alike[{line.text, group.first.rest, group.spans}].push_back(&group);
   }

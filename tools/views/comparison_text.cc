@@ -308,7 +308,7 @@ Field RecoveryTimeout(const Lapses& lapses) {
 
 void AddLapses(Rows& rows) {
   rows.Heading("outages: times in which no caller was served, although callers kept trying");
-  rows.Add("  recovery timeout, as configured",
+  rows.Add("  recovery timeout setting",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
   rows.Add("  share of the fault phase", [](const ProtocolResult& standing) {
     const Lapses& lapses = standing.measures.lapses;
@@ -344,13 +344,13 @@ void AddHealing(Rows& rows) {
     };
     time("  median", &Spread::Median);
     time("  longest", &Spread::Longest);
-    rows.Add("  runs that ended too soon to tell", [=](const ProtocolResult& standing) {
+    rows.Add("  runs too short to tell", [=](const ProtocolResult& standing) {
       return Field{"", Grouped(standing.measures.healing.*not_yet), Tone::kPlain};
     });
   };
   rows.Heading("recovery: time from the end of the faults to the next commit");
   add(&Healing::committed, &Healing::not_yet);
-  rows.Add("  runs with nothing to commit", [](const ProtocolResult& standing) {
+  rows.Add("  runs with no work left", [](const ProtocolResult& standing) {
     return Field{"", Grouped(standing.measures.healing.not_needed), Tone::kPlain};
   });
   rows.Heading("recovery: time from the end of the faults until all nodes have applied that commit");

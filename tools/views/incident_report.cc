@@ -50,7 +50,7 @@ std::vector<IncidentFigure> IncidentFigures(const IncidentTotals& totals) {
           {"longest time to detect", "longest_time_to_detect_ns", has_times, longest, NanosecondsText},
           {"available", "available_ppm", storm > 0, available, MillionthsText},
           {"longest outage", "longest_outage_ns", storm > 0, outage, NanosecondsText},
-          {"available, if long waits were outages", "least_available_ppm", storm > 0, certain, MillionthsText}};
+          {"available, worst case", "least_available_ppm", storm > 0, certain, MillionthsText}};
 }
 
 }  // namespace
