@@ -76,6 +76,15 @@ TEST(EditedCandidate, ShrinksBatchesButNotTheQueueThatMustHoldThem) {
   EXPECT_EQ(CountEdited(TwoTiers(), may_overflow), 0);
 }
 
+TEST(EndingCandidate, KeepsAFaultThatLastsUntilTheViolation) {
+  for (std::uint64_t number = 0; number < 100; ++number) {
+    const SeedFile ending = EndingCandidate(BigStorm(), 7s, number);
+    EXPECT_TRUE(IsValid(ending));
+    EXPECT_TRUE(Says(ending, "partition"));
+    EXPECT_LT(*core::ParseDuration(ending.scenario().run().duration()), 30s);
+  }
+}
+
 TEST(ChangeTimes, MovesTheTimeFromWhichATriggerWaits) {
   SeedFile file = BigStorm();
   file.mutable_windows(0)->set_when("LeaderElected @1s");

@@ -235,4 +235,15 @@ SeedFile EditedCandidate(SeedFile file, const std::vector<core::Parameter>& leas
   return file;
 }
 
+SeedFile EndingCandidate(const SeedFile& file, core::Duration violation, std::uint64_t number) {
+  Dice dice(~number);  // independent of the edits with this number
+  SeedFile ending = file;
+  const core::Duration last = std::min(violation, edits::StormOf(file));
+  const core::Duration end = last - dice.PartOf(last);
+  const core::Duration begin = dice.PartOf(end / 2);
+  edits::EmptySlice(ending, dice.OneIn(2) ? begin : core::Duration{}, end);
+  edits::CloseSlice(ending, begin, end);
+  return ending;
+}
+
 }  // namespace scenarios

@@ -16,6 +16,9 @@ namespace scenarios {
 // invalid seed file. For `least`, see WithLeastCounts.
 SeedFile EditedCandidate(SeedFile file, const std::vector<core::Parameter>& least, std::uint64_t number);
 
+// Keeps a short beginning of the storm, in which the cluster starts, and the last moments before `violation`.
+SeedFile EndingCandidate(const SeedFile& file, core::Duration violation, std::uint64_t number);
+
 namespace edits {
 
 // Zero if the text is no time.

@@ -165,10 +165,12 @@ class Search {
                              {[this] { Repeat(scenarios::WithFewerNodes); }},
                              {.turn = [this] { Repeat(scenarios::WithDefaultTiming); }, .share = 2},
                              {[this] { Repeat(scenarios::WithSimplerTiers); }},
-                             {[this] { Repeat(scenarios::WithFewerSpans); }}};
+                             {[this] { Repeat(scenarios::WithFewerSpans); }},
+                             {.turn = [this] { Sketch(Longest()); }, .share = 2, .patience = kRandomTurns / 4}};
     for (const Part part : scenarios::kParts) passes.push_back({[this, part] { TakeOut(part); }});
     passes.push_back({[this] { Simplify(); }});
     passes.push_back({[this] { Repeat(scenarios::Sooner); }});
+    passes.push_back({.turn = [this] { KeepEnding(); }, .share = 6, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Aim(); }, .share = 24, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Edit(); }, .share = 48, .patience = kRandomTurns});
     passes.push_back({.turn = [this] { Breed(); }, .share = 48, .patience = kRandomTurns});
@@ -281,6 +283,13 @@ class Search {
       return file;
     });
     descent_.best = AsItHappened(best());  // the other passes go by the windows' times
+  }
+
+  // The steps that lead to a violation are usually the last ones.
+  void KeepEnding() {
+    Sample(best().events, [&](std::uint64_t number) {
+      return WithSeed(scenarios::EndingCandidate(best().file, best().time, number), number);
+    });
   }
 
   // Under the same seed, the run is unchanged up to the edit.
