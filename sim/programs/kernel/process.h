@@ -89,6 +89,7 @@ struct Thread {
   SignalSet mask = 0;
   std::optional<SignalSet> mask_after_call;
   std::vector<siginfo_t> pending;
+  int sent_to_own_process = 0;  // its last such signal
   SignalStack alternate_stack{};
   bool interrupted = false;  // its call has ended with kRestarts
   Address clear_id_at = 0;   // set_tid_address(2)

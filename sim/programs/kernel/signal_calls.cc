@@ -117,7 +117,9 @@ Result SendToProcesses(Call& call, int whom, const siginfo_t& info) {
   Result result = whom == kInitProcess ? -EPERM : -ESRCH;
   for (const auto& process : call.kernel.processes) {
     if (whom == -1 && process.get() == &call.process) continue;
-    if (!process->reaped && Selects(whom, call.process, *process)) result = Send(*process, info);
+    if (process->reaped || !Selects(whom, call.process, *process)) continue;
+    if (process.get() == &call.process) call.thread.sent_to_own_process = info.si_signo;
+    result = Send(*process, info);
   }
   return result;
 }

@@ -31,7 +31,7 @@ SignalSet SignalsIn(const std::vector<siginfo_t>& queue) {
 Thread& ThreadBehind(const siginfo_t& info, Thread& receiver) {
   if (info.si_code != SI_USER || info.si_pid != receiver.process.id) return receiver;
   for (Thread* thread : receiver.process.threads) {
-    if (thread->call.number == SYS_kill && thread->call.Int(1) == info.si_signo) return *thread;
+    if (thread->sent_to_own_process == info.si_signo) return *thread;
   }
   return receiver;
 }

@@ -81,7 +81,8 @@ TEST_F(CrashesOfPrograms, BadAddressesInTwoFunctionsAreTwoFindings) {
 
 // In both cases the violation comes seconds after the crash.
 TEST_F(CrashesOfPrograms, ACrashAfterARestartOrOfAChildKeepsItsPlace) {
-  Server("exec /scenario/crasher WriteToNull again", "faults { kind: 'kill' at: '1s' lasts: '1s' }");
+  Server("exec /scenario/crasher WriteToNull again",
+         "faults { kind: 'crash' at: '1s' lasts: '1s' params { key: 'keeps' value: 'all' } }");
   std::string report = Save();
   EXPECT_THAT(report, AllOf(HasSubstr("restarts after"), NamesWithLine("WriteToNull")));
   EXPECT_THAT(WriteCores(report), HasSubstr("SIGSEGV"));
