@@ -236,9 +236,9 @@ absl::Status CheckTarget(std::string_view target, std::uint32_t members, const s
   }
   std::string words;
   for (const RoleTarget& role : kRoleTargets) absl::StrAppend(&words, std::string(role.target.name), ", ");
-  return absl::InvalidArgumentError(
-      absl::StrCat("no target \"", std::string(target), "\": want ", words,
-                   "a service like service:checkout, a region like zone:west or a node like n2"));
+  return absl::InvalidArgumentError(absl::StrCat(
+      "no target \"", std::string(target), "\": want ", words,
+      "a service like service:checkout, a tier like tier:gateway, a region like zone:west or a node like n2"));
 }
 
 absl::Status CheckPlace(std::string_view place, std::uint32_t members, const std::vector<RegionPlan>& regions,

@@ -134,7 +134,7 @@ ParametersOfProtocol parameters_of_protocol = nullptr;
 struct Offer {
   Described candidate;
   std::string text;     // for "did you mean"; a field of the block itself is in quotes
-  Described meaning{};  // as the user would type it, and what it does
+  Described meaning{};  // as the user would type it, with its description
 };
 
 Described MeaningOf(const FieldEntry& entry, const std::string& name) {
@@ -252,8 +252,8 @@ std::vector<Offer> MeantIn(const Message& message, const std::string& block, std
   return meant;
 }
 
-// `traces { tiers { name: "gateway" batch { timeout: "200ms" } } }`: the field in its blocks, with what those require.
-// Empty if it is no field, or its blocks require nothing.
+// `traces { tiers { name: "gateway" batch { timeout: "200ms" } } }`: the field in its blocks, with their required
+// fields. Empty if it is no field, or its blocks require nothing.
 std::string ExampleOf(const std::string& path) {
   const auto target = std::ranges::find(AllFields(), path, &FieldEntry::path);
   if (target == AllFields().end()) return "";
@@ -286,7 +286,7 @@ std::vector<Described> MeaningsOfFields(const std::string& block) {
   return own;
 }
 
-// What the suggestions from other blocks mean, and then all that this block has.
+// Describes the suggestions from other blocks, and then the fields of this block.
 std::string MeaningsIn(const Message& message, const std::string& block, const std::vector<Offer>& meant) {
   std::vector<Described> remote, own = MeaningsOfFields(block);
   for (const Offer& offer : meant) {
@@ -390,7 +390,9 @@ const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Mes
       field_guide::MeantIn(message, field_guide::PlainPath(block), name, FieldNames(type));
   const auto is_own = [](const field_guide::Offer& offer) { return offer.text.starts_with('"'); };
   if (meant.empty() || !is_own(meant.front()) || std::ranges::count_if(meant, is_own) > 1) return nullptr;
-  return type.FindFieldByName(meant.front().candidate.name);
+  // A further word may change the meaning: `stop_at` is not `at`.
+  const std::string& likely = meant.front().candidate.name;
+  return name.ends_with("_" + likely) ? nullptr : type.FindFieldByName(likely);
 }
 
 std::string FieldLinesOf(std::string_view block) {

@@ -102,7 +102,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     if (from.traces().transport() == "tcp") to.plan.exporter.duplicate = {};
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
-              "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated services");
+              "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated.services");
     }
   } else {
     ReadWorkload(from.workload(), to.plan.workload);

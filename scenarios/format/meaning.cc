@@ -142,7 +142,7 @@ int PointsOf(const Guess& guess, const Described& candidate) {
                               description = StemsOf(candidate.description);
   std::set<std::string> matched;
   int points = 0, counted = 0;
-  bool is_described = false, is_named = false, lacks_word = false;
+  bool is_described = false, is_named = false, lacks_word = false, is_vague = false;
   for (const auto& word : guess) {
     const auto is_synonym = [&word](const std::string& other) { return word.second.contains(other); };
     const auto in = [&](const std::set<std::string>& words, int itself, int synonym) {
@@ -156,11 +156,15 @@ int PointsOf(const Guess& guess, const Described& candidate) {
                               in(description, kInDescription, kSynonymInDescription)});
     if (own == 0 && IsQualifier(word.first)) continue;
     ++counted;
-    if (candidate.is_remote && own <= kSynonymInDescription) return 0;
+    is_vague |= own <= kSynonymInDescription;
     is_named |= name.contains(word.first) || context.contains(word.first);
     lacks_word |= own == 0;
     points += own;
   }
+  // A name from elsewhere must explain each word of the guess, unless it stands in the guess and is near at hand.
+  const bool is_spelled = !candidate.is_foreign && candidate.bonus > 0 &&
+                          std::ranges::any_of(name, [&](const std::string& part) { return guess.contains(part); });
+  if (candidate.is_remote && is_vague && !is_spelled) return 0;
   if ((matched.empty() && !is_described) || (candidate.is_foreign && !is_named)) return 0;
   const auto share = static_cast<int>(kForWholeName * matched.size() / std::max<std::size_t>(name.size(), 1));
   points = points / std::max(counted, 1) + share;

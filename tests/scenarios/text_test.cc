@@ -151,7 +151,7 @@ TEST(Text, OneMistakeGivesOneError) {
         "summary: \"open\ncluster { }", "cluster { nodes: [1, 2] }"}) {
     const std::string mistakes = MistakesIn(text).value_or("");
     EXPECT_FALSE(mistakes.empty()) << text;
-    EXPECT_THAT(mistakes, testing::Not(HasSubstr("\n"))) << text;
+    EXPECT_THAT(mistakes, testing::Not(testing::ContainsRegex("\n[^ ]"))) << text;  // its hints are indented
   }
 }
 
