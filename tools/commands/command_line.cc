@@ -210,7 +210,7 @@ std::string AsSetting(const std::string& option, bool by_meaning) {
   return best.empty() ? "" : "\n  to change the scenario: --set " + fields[best.front()].context + "=...";
 }
 
-// With these lines the user can choose among the suggestions, or see that no option does what was meant.
+// With these lines the user can choose among the suggestions, or see that no option fits.
 std::string MeaningsOfOptions(const CLI::App& command) {
   std::vector<scenarios::Described> options;
   for (const CLI::Option* option : command.get_options()) {

@@ -23,7 +23,8 @@ std::string SettingsLine(const scenarios::SeedFile& file) {
   const std::size_t count = scenarios::CountParts(file, scenarios::Part::kSetting);
   std::string text;
   for (std::size_t i = 0; i < count && (count <= story::kFewSettings || !file.shrunk().empty()); ++i)
-    text += (i == 0 ? "settings      " : "; ") + scenarios::DescribePart(file, scenarios::Part::kSetting, i);
+    text +=
+        (i == 0 ? "settings      " : "\n              ") + scenarios::DescribePart(file, scenarios::Part::kSetting, i);
   return (text.empty() ? "" : text + "\n") + LoadText(file);
 }
 

@@ -256,7 +256,7 @@ class ProtocolReader : LineReader {
     if (marks == marks_->end()) return "";
     if (marks->second.duplicate_of != 0) return "a duplicate";
     if (marks->second.slow) return "late: sent " + Rounded(marks->second.delay) + " earlier";
-    return marks->second.before_sync ? "the sender's writes were not on disk yet" : "";
+    return marks->second.before_sync ? "its sender had not synced its disk" : "";
   }
 
   // One line for each link and fate, at its first packet. The line of a stop says enough about a dead receiver.

@@ -58,21 +58,22 @@ void FoldRepeats(std::vector<LikeActs>& groups, const sim::Timeline& timeline) {
   }
 }
 
-// A leader sends a span to all of its followers, and each stores it.
-void FoldReceivers(std::vector<LikeActs>& groups, const sim::Timeline& timeline) {
+// A leader sends a span to all of its followers, and each stores it. Under gossip, each may have another sender.
+void FoldReceivers(std::vector<LikeActs>& groups, const sim::Timeline& timeline, bool by_sender) {
   std::map<std::tuple<std::string, std::string, std::set<std::uint64_t>>, std::vector<LikeActs*>> alike;
   for (LikeActs& group : groups) {
     const Line& line = group.first.line;
     if ((line.kind == Kind::kMessage || line.detail == Detail::kReplica) && !group.is_folded && !group.spans.empty() &&
-        line.event + 1 < timeline.events.size())
-      alike[{line.text, group.first.rest, group.spans}].push_back(&group);
+        (by_sender || line.remark.empty()) && line.event + 1 < timeline.events.size())
+      alike[{line.text, by_sender ? group.first.rest : "", group.spans}].push_back(&group);
   }
   for (const auto& [key, receivers] : alike) {
     std::set<Lane> nodes;
     for (const LikeActs* one : receivers) nodes.insert(one->first.line.lanes.front());
     if (nodes.size() <= kMostNamed) continue;
-    receivers.front()->first.line.remark =
-        "so do " + Count(nodes.size() - 1, "other node") + ", until " + Rounded(receivers.back()->first.line.time);
+    receivers.front()->first.line.remark = "so do " + Count(nodes.size() - 1, "other node") +
+                                           (by_sender ? "" : " from various senders") + ", until " +
+                                           Rounded(receivers.back()->first.line.time);
     for (LikeActs* one : receivers) one->is_folded = one != receivers.front();
   }
 }
@@ -82,7 +83,7 @@ void FoldReceivers(std::vector<LikeActs>& groups, const sim::Timeline& timeline)
 std::vector<Line> LinesOfActs(std::vector<SpanAct> acts, const sim::Timeline& timeline, bool is_alone) {
   std::vector<LikeActs> groups = GroupByEvent(std::move(acts));
   FoldRepeats(groups, timeline);
-  FoldReceivers(groups, timeline);
+  for (const bool by_sender : {true, false}) FoldReceivers(groups, timeline, by_sender);
   std::vector<Line> lines;
   for (auto& [act, spans, is_folded] : groups) {
     if (is_folded) continue;

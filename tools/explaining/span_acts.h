@@ -19,7 +19,7 @@ struct SpanAct {
 };
 
 // The acts must be in order. The spans that a node treats alike in one event share a line. So do a node's many repeats
-// between two crashes, and many receivers of one sender. With `is_alone`, the story has only one span, which needs no
+// between two crashes, and its many receivers. With `is_alone`, the story has only one span, which needs no
 // name.
 std::vector<Line> LinesOfActs(std::vector<SpanAct> acts, const sim::Timeline& timeline, bool is_alone);
 

@@ -262,7 +262,7 @@ std::string DiscoveryText(const FuzzTarget& target, const Discovery& discovery, 
   return heading + "  shrunk  " + finding.steps +
          (discovery.shrunk.finished
               ? ""
-              : "; ended early, `" + Suggest("shrink") + " " + ShellQuoted(folder + "/first.seed") + "` goes further") +
+              : "; to shrink it further, run `" + Suggest("shrink") + " " + ShellQuoted(folder + "/first.seed") + "`") +
          "\n" + discovery.explanation + "  wrote   " + smallest + "\n  view    " + ShellQuoted(folder + "/view.html") +
          "\n  replay  " + Suggest("replay") + " " + smallest + "\n" + debug;
 }

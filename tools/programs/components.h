@@ -1,7 +1,7 @@
 // Components: the test runners and sanitizers that the programs of a node have.
 //
-// Any program may print a line that looks like theirs. So they are recognised by the code that processes load: a module
-// of Python by its path, and anything else by the name of an option in the executable or library.
+// Any program may print a line that looks like theirs. So they are recognised by the code that processes load. A module
+// of Python is known by its path. Anything else is known by the name of an option in the executable or library.
 #pragma once
 
 #include <bitset>

@@ -307,7 +307,7 @@ Field RecoveryTimeout(const Lapses& lapses) {
 }
 
 void AddLapses(Rows& rows) {
-  rows.Heading("outages: times in which no caller was served, although callers kept trying");
+  rows.Heading("outages: periods in which callers kept trying, and none was served");
   rows.Add("  recovery timeout setting",
            [](const ProtocolResult& standing) { return RecoveryTimeout(standing.measures.lapses); });
   rows.Add("  share of the fault phase", [](const ProtocolResult& standing) {
@@ -444,9 +444,8 @@ std::string LabelledNote(const std::string& word, const std::string& painted, co
 }
 
 std::string PartitionsText(const Availability& first) {
-  std::string text =
-      "The figures by side rest on " + Count(first.windows, "partition") + " with a majority and a minority";
-  if (first.left_out != 0) text += "; the requests during " + Count(first.left_out, "other") + " are not counted";
+  std::string text = "The majority and minority sides were measured in " + Count(first.windows, "partition");
+  if (first.left_out != 0) text += "; " + Grouped(first.left_out) + " more had no two such sides, and do not count";
   return text + "\n";
 }
 
@@ -541,9 +540,9 @@ std::string ComparisonText(const Comparison& comparison, const Style& style) {
 
 std::string ExhibitText(const Exhibit& exhibit, const Style& style) {
   return "\n" + style.Bad(scenarios::Printable(exhibit.standing->protocol) + " " + RefutationText(exhibit)) +
-         ": seed " + std::to_string(exhibit.example->seed) + ", " + Count(exhibit.example->size(), "line") + "\n" +
-         CounterexampleText(*exhibit.example->history, exhibit.example->counterexample) + "  keep          " +
-         exhibit.keep + "\n  judge         " + exhibit.judge + "\n";
+         " with seed " + std::to_string(exhibit.example->seed) + ", as this part of its history shows\n" +
+         CounterexampleText(*exhibit.example->history, exhibit.example->counterexample) + "  save it       " +
+         exhibit.keep + "\n  then check    " + exhibit.judge + "\n";
 }
 
 }  // namespace tools

@@ -68,7 +68,7 @@ std::string MarksText(const DeliveryMarks& marks) {
   if (marks.duplicate_of != 0) text += "; duplicate of event " + std::to_string(marks.duplicate_of);
   if (marks.late()) text += "; late: sent " + sent + ", " + Seconds(marks.delay) + " earlier";
   if (marks.overtaken_by != 0) text += ", overtaken by event " + std::to_string(marks.overtaken_by);
-  if (marks.before_sync) text += "; the sender's writes were not on disk yet" + (marks.late() ? "" : " " + sent);
+  if (marks.before_sync) text += "; its sender had not synced its disk" + (marks.late() ? "" : " " + sent);
   return text.replace(0, 2, "(") + ")";
 }
 
@@ -349,7 +349,8 @@ std::string CauseText(const scenarios::SeedFile& file, const Counterfactuals& ab
     text += ")\n";
   }
   for (const std::string& line : scenarios::StallLines(file)) text += "  " + line + "\n";
-  if (ablation.more > 0) text += "  and " + Grouped(ablation.more) + " more\n";
+  if (ablation.more > 0)
+    text += "  and " + Grouped(ablation.more) + " more faults or requests, which were not tested\n";
   for (std::size_t i = 0; i < scenarios::CountParts(file, Part::kSetting); ++i) {
     const std::string setting = scenarios::DescribePart(file, Part::kSetting, i);
     if (!file.has_stalls() || !setting.starts_with("cluster.threads.stall"))

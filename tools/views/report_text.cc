@@ -138,7 +138,7 @@ std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
   const std::uint32_t per_mille = s.available_per_billion() / 1'000'000;
   const std::string share = absl::StrCat(per_mille / 10, ".", per_mille % 10, " %");
   const std::string start = s.slow_start > core::Duration{} ? "; the first answer took " + Seconds(s.slow_start) : "";
-  if (!exporters && s.unknown > core::Duration{}) {
+  if (!exporters && s.unknown > core::Duration{} && per_mille > 0) {
     return Label("available") + "at most " + share +
            (has_outage ? ", longest outage " + Seconds(s.longest) + " from " + Seconds(s.longest_from) : "") +
            "; for " + (has_outage ? "another " : "") + Rounded(s.unknown) +

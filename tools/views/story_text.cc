@@ -74,7 +74,8 @@ std::string FittedSentence(const std::string& sentence, std::size_t width) {
 // A handler of a protocol changes many fields, and its facts say what matters. After a restart or at the end, the
 // fields are the news. So are the effects of a collector's steps.
 bool NeedsEffects(const story::Story& story, const story::Line& line) {
-  return story.trace || line.kind == story::Kind::kStart || line.detail == story::Detail::kFinalState;
+  return (story.trace && line.detail != story::Detail::kStep) || line.kind == story::Kind::kStart ||
+         line.detail == story::Detail::kFinalState;
 }
 
 // Indented rows below the step.

@@ -9,8 +9,8 @@
 //   write k0   write k3   it fails
 //   read k0    read k2    until k3 has a value, since the restarted server may be stale for only a moment
 //
-// With programs, a sample of the changes in between is kept too: the 4th, 6th, 9th, 13th and so on as they happen,
-// and at each stop some of the earlier ones that nothing has overwritten, at even distances.
+// With programs, a sample of the changes in between is kept too: the 4th, 6th, 9th, 13th and so on as they happen.
+// Each stop adds some of the earlier ones that nothing has overwritten, at even distances.
 //
 // A run needs a kept promise from before a fault of its harshest kind. A pause after the first write does not make up
 // for a power failure before it. Neither does a power failure of another program, nor any fault for an early shutdown,

@@ -79,7 +79,7 @@ class LoneTest final : public Program {
       std::string what = name.empty() ? "fails its test: it " + exits : "fails the test " + name + ": it " + exits;
       if (output_.failed.Names() != output_.failed.first()) what += "; failed: " + output_.failed.Names();
       const bool has_reason = !(name + output_.panic).empty() && !output_.reason.empty();
-      if (!ending.log.lines.empty())
+      if (has_reason || !ending.log.lines.empty())
         what += has_reason ? output_.reason : "; its log ends with" + ending.log.Text(" | ");
       const std::string words =
           output_.panic.empty() ? output_.failed.Signature(ending.log) : sim::ShapeOf(output_.panic);
