@@ -41,7 +41,7 @@ TEST(Judgements, AreIdenticalOnEveryPlatform) {
   const std::string once = JudgeAll();
   EXPECT_EQ(once, JudgeAll());
   // Update this after changing the wording, or the order in which violations are found.
-  EXPECT_EQ(once, "dff898a0159b4aed21ababec53574728");
+  EXPECT_EQ(once, "2a2dd1ca5b30bb84827fa61dfac39256");
 }
 
 }  // namespace

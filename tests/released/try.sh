@@ -16,7 +16,8 @@ fail() {
 # A run with traces keeps its verdict, and replay names the correction that changed its digest.
 corrected() {
   for name; do
-    grep -q "^  DIVERGED  *seeds/$name.seed  holds as recorded; .*a listed correction of applications" out || fail "$name: $(cat out)"
+    grep -A 2 "^  DIVERGED  *seeds/$name.seed  holds as recorded" out | grep -q 'a listed correction of applications' ||
+      fail "$name: $(cat out)"
   done
   [ "$(grep -c 'a listed correction of applications' out)" = $# ] || fail "$(cat out)"
 }

@@ -205,8 +205,9 @@ TEST(Headers, TheFaultIsReportedSavedAndKeptByShrinking) {
   EXPECT_THAT(here.Exits(1, "run x.txtpb --format json"), HasSubstr("\"broken_traces\":"));
   here.Exits(0, "shrink x.seed -o small.seed --max-events 100000");
   here.Exits(0, "replay x.seed small.seed");
-  EXPECT_THAT(here.Read("small.seed"), HasSubstr("header_damage"));
-  EXPECT_THAT(here.Read("small.seed"), testing::Not(HasSubstr("clock_step")));
+  const std::string shrunk = here.Read("small.seed");
+  EXPECT_THAT(shrunk.substr(0, shrunk.find("\nsearch {")),
+              testing::AllOf(HasSubstr("header_damage"), testing::Not(HasSubstr("clock_step"))));
 }
 
 }  // namespace

@@ -161,8 +161,9 @@ TEST_F(ProgramCommands, SearchesMakeFewTrials) {
            "faults { kind: 'pause' every: '500ms' lasts: '100ms' }"
            "faults { kind: 'crash' at: '3s' targets: 'server' params { key: 'keeps' value: 'all' } }");
   Allowed(1, "run s.txtpb --save s.seed");
-  EXPECT_THAT(Allowed(0, "shrink s.seed -o small.seed"), ContainsRegex(" [0-9][0-9]? runs, .*crash.*necessary"));
-  EXPECT_THAT(Read("small.seed"), Not(HasSubstr("pause")));
+  EXPECT_THAT(Allowed(0, "shrink s.seed -o small.seed"), ContainsRegex("took [0-9][0-9]? runs.*crash.*necessary"));
+  const std::string shrunk = Read("small.seed");
+  EXPECT_THAT(shrunk.substr(0, shrunk.find("\nsearch {")), Not(HasSubstr("pause")));
   EXPECT_THAT(Allowed(0, "explain small.seed"), Not(HasSubstr("odds")));
   EXPECT_THAT(Allowed(0, "view small.seed"), HasSubstr("without crash"));
   Scenario("calm");

@@ -2,8 +2,10 @@
 #include <filesystem>
 #include <string>
 
+#include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_replace.h"
 #include "gmock/gmock.h"
+#include "scenarios/format/program_trust.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
@@ -76,6 +78,8 @@ TEST_F(FixOfPrograms, RefusingAChangeUnderAFaultIsAFixAndASlowerStartIsNot) {
 
 TEST_F(FixOfPrograms, TheSearchDecidesIfTheFixedServerPromisesNothingBeforeTheFault) {
   Record();
+  scenarios::AllowPrograms(true);
+  const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
   scenarios::SeedFile file = *scenarios::ReadSeedFile(Path("a/tests/seeds/x.seed"));
   file.mutable_windows(0)->set_when("SyncBegan");
   Write("a/tests/seeds/x.seed", scenarios::PrintSeedFile(file));

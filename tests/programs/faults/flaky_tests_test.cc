@@ -113,7 +113,7 @@ TEST_F(FlakyTests, WithoutARunnerNoLineChangesTheVerdict) {
         "script.lox:3:12: runtime error: division by zero", "==1==ERROR: AddressSanitizer: SEGV", "WARNING: DATA RACE"})
     EXPECT_THAT(Script(0, "run", "echo '" + lines + "'"), HasSubstr("only the exit status counts")) << lines;
   Script(1, "run", "echo 'no tests ran in 0.01s'; exit 5");
-  Server(0, "run", "echo 'a.c:3:12: runtime error: division by zero'");
+  EXPECT_THAT(Server(2, "run", "echo 'a.c:3:12: runtime error: division by zero'"), HasSubstr("no program sent"));
 }
 
 TEST_F(FlakyTests, AJUnitFileNamesTheTestsOfAnyRunner) {
@@ -128,7 +128,7 @@ TEST_F(FlakyTests, AJUnitFileNamesTheTestsOfAnyRunner) {
   EXPECT_THAT(Script(2, "run", writes(fails)), HasSubstr("although its test pays failed"));
   EXPECT_THAT(Script(1, "run --save x.seed", writes(passes + fails) + "exit 1"),
               ContainsRegex("fails the test pays.*too late"));
-  const std::string replay = "replay x.seed --allow-programs --expect holds --max-events 500000";
+  const std::string replay = "replay x.seed --allow-programs --expect holds --max-events 5000000";
   Write("t.sh", writes(passes + skips));
   EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
   Write("t.sh", writes(R"(<testcase name="pays"/>)"));
@@ -156,7 +156,7 @@ TEST_F(FlakyTests, ABriefRunnerIsSaidToHideSkips) {
   PlayRunners();
   Script(1, "run --save x.seed", "echo '--- FAIL: TestA (0s)\nFAIL'; exit 1");
   EXPECT_THAT(Script(0, "run", "echo PASS"), HasSubstr("only with -test.v"));
-  EXPECT_THAT(Exits(0, "replay x.seed --allow-programs --expect holds --max-events 500000"),
+  EXPECT_THAT(Exits(0, "replay x.seed --allow-programs --expect holds --max-events 5000000"),
               HasSubstr("check that TestA still runs"));
 }
 
@@ -224,7 +224,7 @@ TEST_F(FlakyTests, ATestDoesNotSeeItsExports) {
   Exits(0, "view x.seed --allow-programs");
   Exits(0, "replay x.seed --allow-programs --logs c/d");
   std::filesystem::create_directory(Path("own"));
-  Write("own.xml", "<testsuite/>");
+  Write("own.xml", R"(<testsuite><testcase name="a"/></testsuite>)");
   Script(0, "run --logs own", "cp own.xml own/");
 }
 

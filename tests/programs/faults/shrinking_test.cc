@@ -85,7 +85,7 @@ TEST_F(ShrinkingPrograms, AFaultIsNotNecessaryIfTheProgramFailsToStartWithoutIt)
                     .client = "",
                     .more = Fault("pause", "", "at: '200ms' lasts: '100ms'")};
   EXPECT_THAT(Cause(Shrunk(Found(trial))),
-              AllOf(HasSubstr("unknown"), HasSubstr("3 ended with an error"), Not(HasSubstr("necessary"))));
+              AllOf(HasSubstr("unknown"), HasSubstr("4 ended with an error"), Not(HasSubstr("necessary"))));
 }
 
 TEST_F(ShrinkingPrograms, TimesOfTheResultCountFromTheStormAfterASetUp) {

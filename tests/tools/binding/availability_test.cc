@@ -66,7 +66,9 @@ TEST_F(ExpectedAvailability, NeverPassesUnjudged) {
 
 TEST_F(ExpectedAvailability, ShrinksToTheFaultThatCostsTheRequests) {
   Exits(1, "fuzz outage.txtpb --runs 1");
-  EXPECT_THAT(Read("found/latest/smallest.seed"), testing::AllOf(HasSubstr("\"crash\""), Not(HasSubstr("clock_step"))));
+  const std::string shrunk = Read("found/latest/smallest.seed");
+  EXPECT_THAT(shrunk.substr(0, shrunk.find("\nsearch {")),
+              testing::AllOf(HasSubstr("\"crash\""), Not(HasSubstr("clock_step"))));
   Exits(0, "replay found/latest/smallest.seed");
   EXPECT_THAT(Exits(0, "explain found/latest/smallest.seed"), HasSubstr("times out"));
 }

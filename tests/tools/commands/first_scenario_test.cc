@@ -253,7 +253,7 @@ TEST_F(FirstScenario, TheRecipesForCiFuzzFromTheFirstDay) {
   std::filesystem::create_directories(Path("tests/seeds"));
   both(0, "3 as expected");
   Exits(1, std::string("run first.txtpb --save tests/seeds/bug.seed") + kWrongClock);
-  both(1, "not as --expect holds wants");
+  both(1, "failed the check --expect holds");
   Exits(3, "replay missing.seed --allow-empty");
   Exits(3, "replay missing");
 }

@@ -154,7 +154,7 @@ TEST_F(Newcomer, ASettingFixesASeedFileWithoutAnEditor) {
   SaveLoss();
   const std::string saved = Read("lost.seed");
   EXPECT_THAT(Exits(0, "replay lost.seed --set cluster.disk.write_back= --expect holds"),
-              ContainsRegex("FIXED +lost.seed  this run and [0-9]+ others hold\n"));
+              ContainsRegex("FIXED +lost.seed  this run and [0-9]+ others hold, and the search no longer finds it\n"));
   EXPECT_THAT(Exits(1, "replay lost.seed --set cluster.disk.write_back=20s --expect holds"), Not(HasSubstr("FIXED")));
   EXPECT_THAT(Exits(3, "replay lost.seed --set faults="), HasSubstr("as they happened"));
   EXPECT_THAT(Exits(3, "replay lost.seed --set cluster.nodes=0x"), HasSubstr("--set cluster.nodes=0x"));

@@ -186,14 +186,14 @@ TEST_F(Program, ReplayNamesTheFirstEventAndFieldThatDiffer) {
   Write("b.seed", text);
   const Result slower = Faultline("replay " + Path("b.seed"));
   EXPECT_EQ(slower.code, 1);
-  EXPECT_THAT(slower.out, HasSubstr("; first difference at event "));
+  EXPECT_THAT(slower.out, HasSubstr("  first difference at event "));
 
   // Written by a version without trails.
   text.erase(text.find("  trail {"));
   Write("b.seed", text + "}\n");
   const Result older = Faultline("replay " + Path("b.seed"));
   EXPECT_EQ(older.code, 1);
-  EXPECT_THAT(older.out, HasSubstr("; first difference between the start and event "));
+  EXPECT_THAT(older.out, HasSubstr("  first difference between the start and event "));
 }
 
 TEST_F(Program, SeedFilesSavedOnWindowsGiveTheSameRun) {

@@ -168,10 +168,10 @@ const std::string kCollectors =
 TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   const Result result = Faultline(kCollectors);
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  recovery timeout", " +300.000 ms +200.000 ms")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  of the fault phase", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  recovery timeout setting", " +300.000 ms +200.000 ms")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  share of the fault phase", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  bytes", " +[0-9, ]+[.][0-9] +[0-9, ]+[.][0-9]")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  bytes per commit", " +[0-9, ]+[.][0-9] +[0-9, ]+[.][0-9]")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  stored everywhere", " +[0-9, ]+")) << result.out;
   for (const std::string of_clients : {"linearizable", "network whole", "CAP trade-off", "partitions had", "writes"}) {
     EXPECT_THAT(result.out, Not(HasSubstr(of_clients)));
@@ -196,9 +196,10 @@ TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
   EXPECT_LE(result.code, 2) << result.out;
   EXPECT_TRUE(Matches(result.out, "  linearizable", "( +violated 0 of [0-9, ]+){2}")) << result.out;
-  const std::regex patience("  recovery timeout +([0-9., ]+ ms to [0-9., ]+ ms) +([0-9., ]+ ms to [0-9., ]+ ms)");
+  const std::regex patience(
+      "  recovery timeout setting +([0-9., ]+ ms to [0-9., ]+ ms) +([0-9., ]+ ms to [0-9., ]+ ms)");
   std::smatch found;
-  const std::string line = LineOf(result.out, "  recovery timeout");
+  const std::string line = LineOf(result.out, "  recovery timeout setting");
   ASSERT_TRUE(std::regex_match(line, found, patience)) << result.out;
   EXPECT_EQ(found[1].str(), found[2].str());
   EXPECT_TRUE(Matches(result.out, "  emitted", " +[0-9, ]+")) << result.out;

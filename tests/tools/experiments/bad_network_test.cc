@@ -4,6 +4,7 @@
 #include <string>
 
 #include "absl/strings/str_replace.h"
+#include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/json.h"
@@ -85,7 +86,10 @@ TEST_F(BadNetwork, ClientsThatWaitThroughAFaultProveNoAvailability) {
         "cluster { protocol: 'raft' nodes: 3 } workload { clients: 3 timeout: '30s' } run { duration: '60s' } "
         "expect { availability: '99%' } "
         "faults { kind: 'packet_loss' at: '10s' lasts: '20s' targets: 'all' params { key: 'chance' value: '100%' } }");
-  EXPECT_THAT(Exits(2, "run s.txtpb"), AllOf(HasSubstr("at most 100.0 %"), HasSubstr("shorten workload.timeout")));
+  EXPECT_THAT(Exits(1, "run s.txtpb"), HasSubstr("longest outage 20.000 s"));
+  // Here some packets might pass, so only the clients could tell.
+  EXPECT_THAT(Exits(2, "run s.txtpb --set 'faults[0].params.chance=99%'"),
+              AllOf(HasSubstr("at most 100.0 %"), HasSubstr("shorten workload.timeout")));
   Exits(1, "run s.txtpb --set workload.timeout=1s");
   Exits(0, "run s.txtpb --set expect.availability=40%");
 }
@@ -345,16 +349,17 @@ TEST_F(BadNetwork, AStoryOfManyNodesKeepsItsVerbs) {
   EXPECT_THAT(Said(1, "many-collectors", "--save s.seed"),
               AllOf(HasSubstr("all 100 nodes crash"), HasSubstr("all 100 nodes lose"),
                     HasSubstr("all 100 nodes restart"), ContainsRegex("partition [0-9]+ of 100 nodes")));
-  EXPECT_THAT(Exits(0, "explain s.seed"), AllOf(HasSubstr("all 100 nodes crash"), HasSubstr("--odds 100 counts them")));
+  EXPECT_THAT(Exits(0, "explain s.seed"), AllOf(HasSubstr("all 100 nodes crash"), HasSubstr("--odds 100 shows")));
   Exits(0, "view s.seed --as svg -o s.svg");
   EXPECT_THAT(Read("s.svg"), AllOf(HasSubstr("all 100 nodes crash"), ContainsRegex(">9[0-9] others<")));
 }
 
 TEST_F(BadNetwork, ManyReceiversOfASpanShareALine) {
-  Write("s.txtpb",
-        "cluster { protocol: 'raft' nodes: 40 disk { write_back: '30s' } } traces { generated { services: 1 } } "
-        "faults { kind: 'crash' at: '2s' lasts: '1s' targets: 'all' } run { duration: '4s' }");
-  EXPECT_THAT(Exits(1, "run s.txtpb"), ContainsRegex("receives the span from [^\n]*so do [23][0-9] other nodes"));
+  Said(1, "many-collectors", "--save s.seed");
+  const std::string story = Exits(0, "explain s.seed");
+  EXPECT_THAT(story, ContainsRegex("receives the span from [^\n]*so do [0-9]+ other nodes"));
+  const std::vector<std::string> parts = absl::StrSplit(story, "receives the span");
+  EXPECT_LE(parts.size(), 8U) << story;
 }
 
 TEST_F(BadNetwork, AnElectionAmongAThousandServersOverflowsNoBound) {

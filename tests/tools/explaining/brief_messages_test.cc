@@ -53,7 +53,7 @@ TEST(BriefMessages, AStaleReadNamesTheWriteThatItMissed) {
   const harness::Workspace here;
   here.Write("s.txtpb", kStaleLease);
   EXPECT_THAT(here.Exits(1,
-                         "run s.txtpb --set cluster.config.reads=follower --set run.until=linearizability "
+                         "run s.txtpb --seeds 1..20 --verbose --set run.until=linearizability "
                          "--set expect.holds=linearizability"),
               ContainsRegex("the read c[0-9]+#[0-9]+ returned [0-9]+, although request c[0-9]+#[0-9]+ had "));
 }

@@ -97,7 +97,7 @@ TEST_F(Causes, ARunRecordedAsInconclusiveReplaysIfItsDigestIsEqual) {
   ASSERT_TRUE(scenarios::SaveSeedFile(saved, *file).ok());
   const Result replayed = Faultline("replay " + saved);
   EXPECT_EQ(replayed.code, kAsExpected);
-  EXPECT_THAT(replayed.out, HasSubstr("holds, digest equal; inconclusive when recorded"));
+  EXPECT_THAT(replayed.out, HasSubstr("holds, digest equal\n    inconclusive when recorded"));
 }
 
 TEST_F(Causes, RunUntilContinuesToAViolationOfTheNamedInvariant) {

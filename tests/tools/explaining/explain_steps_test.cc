@@ -77,7 +77,7 @@ TEST(ExplainSteps, ACopyThatArrivesFirstIsNoDuplicateAndOnlyTheSameLinkOvertakes
 
 TEST(ExplainSteps, StepsHaveTheirEventNumbersAndMarks) {
   EXPECT_THAT(OfCause("raft_votes"),
-              ContainsRegex(" 10  0.313002 s +n1 hears[^\n]*\n +.the sender's writes were not on disk yet at event 7"));
+              ContainsRegex(" 10  0.313002 s +n1 hears[^\n]*\n +.its sender had not synced its disk at event 7"));
   EXPECT_THAT(OfCause("raft_votes", "--format json"), HasSubstr(R"("late":false,"before_sync":true)"));
   const std::string paused = OfRun("paused_holder --protocol redlock", "--verbose");
   EXPECT_THAT(paused, HasSubstr("(late: sent at event"));

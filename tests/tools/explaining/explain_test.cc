@@ -101,7 +101,7 @@ TEST(Explain, TheCommandPrintsTextOrJsonAndSetsTheExitCode) {
   const harness::Result text = Faultline("explain --odds 20 " + path);
   EXPECT_EQ(text.code, kAsExpected) << text.out;
   EXPECT_THAT(text.out, HasSubstr("odds"));
-  EXPECT_THAT(text.out, HasSubstr("matters\n  crash n0"));
+  EXPECT_THAT(text.out, HasSubstr("settings of this file\n  crash n0"));
   EXPECT_THAT(text.out, HasSubstr("necessary"));
   const harness::Result json = Faultline("explain --no-odds --format json " + path);
   EXPECT_EQ(json.code, kAsExpected);

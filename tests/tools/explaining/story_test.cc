@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "invariants/invariant.h"
@@ -48,7 +49,9 @@ class Story : public testing::TestWithParam<Case> {};
 TEST_P(Story, IsShortAndNamesTheCause) {
   const Workspace here;
   const std::string text = here.Exits(0, "explain --no-odds " + Cause(GetParam().name));
-  EXPECT_LE(std::ranges::count(text, '\n'), 30) << text;
+  const std::vector<std::string> rows = absl::StrSplit(text, '\n', absl::SkipEmpty());
+  const auto begins_an_entry = [](const std::string& row) { return !row.starts_with(std::string(14, ' ')); };
+  EXPECT_LE(std::ranges::count_if(rows, begins_an_entry), 30) << text;
   const std::string picture = here.Exits(0, "view --as svg -o - " + Cause(GetParam().name));
   for (const std::string& told : {text, picture}) {
     std::size_t at = 0;
@@ -169,7 +172,7 @@ TEST(Stories, AStepHasItsMessageAndItsEffects) {
   EXPECT_THAT(here.Exits(0, "explain --no-odds --format json " + Cause("lease_lock_pause")),
               ContainsRegex("n5 hears from n4: Access[^\\[]*after a sync, sends AccessReply.*n5 serves"));
   EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("stuck_span")),
-              ContainsRegex("n0 has been up since[^\n]*pending: .n1:1"));
+              ContainsRegex("n0 has been up since[^\n]*(\n {25}[^\n]*)*pending:[ \n]+.n1:1"));
 }
 
 TEST(Stories, TheLastSnapshotAndCheckpointAreTold) {

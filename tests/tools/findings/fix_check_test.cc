@@ -67,7 +67,7 @@ TEST_F(CheckOfFix, TooSmallABudgetDecidesNothing) {
   Replay(125, fixed, "--bisect --max-events 5000");
   Replay(125, fixed, "--bisect --expect violated --max-events 5000");
   const std::string advice = out.substr(out.find("--max-events"));
-  Replay(0, fixed, "--expect holds " + advice.substr(0, advice.find(';')));
+  Replay(0, fixed, "--expect holds " + advice.substr(0, advice.find('\n')));
 }
 
 TEST_F(CheckOfFix, AnImpossibleRateIsAnError) {
@@ -87,7 +87,7 @@ TEST_F(CheckOfFix, TradingOneViolationForAnotherIsNoFix) {
   traded.mutable_windows(0)->set_when("EntryApplied #2 +3ms");
   for (int seed = 1; seed < 100 && Recorded(traded, "")->expected().verdict() == "violated"; ++seed)
     traded.set_seed(std::to_string(seed));
-  EXPECT_THAT(Replay(2, traded), ContainsRegex("UNDECIDED .* another invariant is violated in"));
+  EXPECT_THAT(Replay(2, traded), ContainsRegex("UNDECIDED .* another failure shows in"));
 }
 
 TEST_F(CheckOfFix, ASlowerElectionFixesNothing) {

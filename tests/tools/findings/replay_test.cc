@@ -112,7 +112,8 @@ TEST(Replay, SaysFixedIfNoSeedIsViolated) {
   EXPECT_EQ(Faultline("replay --expect holds " + path).code, kAsExpected);
   EXPECT_EQ(Faultline("replay --bisect " + path).code, kAsExpected);
   EXPECT_EQ(Faultline("replay --bisect --expect violated " + path).code, kUnexpected);
-  EXPECT_THAT(Faultline("replay --expect violated " + path).out, HasSubstr("1 not as --expect violated wants"));
+  EXPECT_THAT(Faultline("replay --expect violated " + path).out,
+              HasSubstr("1 of them failed the check --expect violated"));
 }
 
 }  // namespace

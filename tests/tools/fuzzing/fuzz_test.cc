@@ -89,7 +89,7 @@ TEST_F(Campaigns, SaveEachViolationWithSeedFilesAndAnExplanation) {
     }
     const std::string told = *scenarios::ReadFile((cause.path() / "explain.txt").string(), 1 << 20);
     EXPECT_THAT(told, HasSubstr("VIOLATED"));
-    EXPECT_THAT(told, HasSubstr("matters\n"));
+    EXPECT_THAT(told, HasSubstr("the faults, requests and settings of this file\n"));
     EXPECT_TRUE(fs::exists(cause.path() / "seen.txt"));
   }
   EXPECT_GE(count, 1u);

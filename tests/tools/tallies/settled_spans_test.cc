@@ -144,7 +144,7 @@ TEST_F(SettledSpans, ASharedStoreMustHaveEachAcknowledgedSpan) {
   Tell(kStore, facts::SpanAcknowledged{Content(0)});
   panel.AtEnd();
   EXPECT_THAT(Violation("trace-completeness"), HasSubstr("does not hold"));
-  EXPECT_THAT(Violation("span-causality"), HasSubstr("before it was committed"));
+  EXPECT_THAT(Violation("span-causality"), HasSubstr("a span that is not in its store"));
 }
 
 TEST(SpanLedger, ReusesTheRecordsThatNoSpanHas) {

@@ -135,8 +135,9 @@ TEST_F(HonestVerdicts, ATriggerThatNeverFiresDoesNotChangeTheReplay) {
 }
 
 TEST_F(HonestVerdicts, TheReportNamesTheNodeThatWasBehindLongest) {
-  EXPECT_THAT(Exits(0, "run " + Field("snapshot-loop.txtpb")),
-              ContainsRegex("behind +n2 ran behind the others for (9|1[01])[0-9]\\.[0-9]+ s from 25\\."));
+  EXPECT_THAT(
+      Exits(0, "run " + Field("snapshot-loop.txtpb")),
+      ContainsRegex("behind +n2 lagged behind the other nodes for (9|1[01])[0-9]\\.[0-9]+ s, starting at 25\\."));
   EXPECT_THAT(Exits(0, "run quiet"), Not(HasSubstr("behind")));
 }
 
