@@ -355,7 +355,7 @@ TEST_F(BadNetwork, AStoryOfManyNodesKeepsItsVerbs) {
 }
 
 TEST_F(BadNetwork, ManyReceiversOfASpanShareALine) {
-  Said(1, "many-collectors", "--save s.seed");
+  EXPECT_THAT(Said(1, "many-collectors", "--save s.seed"), HasSubstr("VIOLATED"));
   const std::string story = Exits(0, "explain s.seed");
   EXPECT_THAT(story, ContainsRegex("receives the span from [^\n]*so do [0-9]+ other nodes"));
   const std::vector<std::string> parts = absl::StrSplit(story, "receives the span");
