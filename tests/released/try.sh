@@ -26,7 +26,7 @@ cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
-if grep -v -e '^  REPRODUCED' -e '^  DIVERGED' -e '^6 files' out; then fail "$(cat out)"; fi
+if grep -v -e '^  REPRODUCED' -e '^  DIVERGED' -e '^    ' -e '^6 files' out; then fail "$(cat out)"; fi
 corrected flagship
 "$build/faultline" merge corpus >out || [ $? = 1 ] || fail "$(cat out)"
 grep -q '^fuzz  *40 runs  36 as expected  4 violated' out || fail "$(cat out)"

@@ -3,8 +3,7 @@
 // Removing parts one by one (tools/shrinking/reduce.h) ends in a local minimum that depends on the order of the
 // attempts. Many small storms trigger the same bug, and most of them do not resemble that minimum: RandomCandidate
 // samples those. A small storm may also shrink further if several things change together. There are too many
-// combinations to enumerate, so MutatedCandidate samples them. That function is released, and the shrinker does not
-// need it.
+// combinations to enumerate, so MutatedCandidate samples them.
 #pragma once
 
 #include <cstdint>

@@ -81,7 +81,7 @@ TEST_F(FixOfPrograms, TheSearchDecidesIfTheFixedServerPromisesNothingBeforeTheFa
   scenarios::AllowPrograms(true);
   const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
   scenarios::SeedFile file = *scenarios::ReadSeedFile(Path("a/tests/seeds/x.seed"));
-  file.mutable_windows(0)->set_when("SyncBegan");
+  file.mutable_windows(0)->set_when(absl::StrReplaceAll(file.windows(0).when(), {{"Replied 'write'", "SyncBegan"}}));
   Write("a/tests/seeds/x.seed", scenarios::PrintSeedFile(file));
   Build("a", "correct");
   const std::string replay = "replay --allow-programs --expect holds a/tests/seeds";

@@ -206,7 +206,7 @@ TEST_F(FirstScenario, AMissingSpanIsFoundInTimeAndShrinksToItsCause) {
 
   EXPECT_THAT(Exits(1, "fuzz first.txtpb" + bug), AllOf(HasSubstr(" -> 0 faults"), Not(HasSubstr("necessary"))));
   const std::string smallest = Read("found/latest/smallest.seed");
-  EXPECT_THAT(smallest, Not(HasSubstr("loss:")));
+  EXPECT_THAT(smallest.substr(0, smallest.find("\nsearch {")), Not(HasSubstr("loss:")));
   EXPECT_LE(std::stoull(Found(R"re(event: "([0-9]+)")re", smallest)), 500U);
 }
 

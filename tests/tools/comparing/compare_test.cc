@@ -103,13 +103,13 @@ TEST(Compare, CausalBroadcastIsCausalAndNotSequential) {
   for (const std::string side : {"  majority's side ", "  minority's side "}) {
     EXPECT_TRUE(Matches(result.out, side, kAlways + kAlways)) << result.out;
   }
-  EXPECT_THAT(result.out, HasSubstr("causal_broadcast is not sequential: seed "));
+  EXPECT_THAT(result.out, HasSubstr("causal_broadcast is not sequential with seed "));
 }
 
 TEST(Compare, EachViolationComesWithOperations) {
   const Result result = Faultline(kShipped + "--seeds 1..6");
   for (const std::string reads : {"leader", "follower"}) {
-    const std::size_t begin = result.out.find("raft:reads=" + reads + " is not linearizable: seed ");
+    const std::size_t begin = result.out.find("raft:reads=" + reads + " is not linearizable with seed ");
     ASSERT_NE(begin, std::string::npos) << result.out;
     const std::string told = result.out.substr(begin);
     EXPECT_TRUE(std::regex_search(told, std::regex("line [0-9]+  process [0-9]+ +read k[0-9] gave "))) << told;
@@ -145,10 +145,10 @@ TEST(Compare, TheCommandsBelowACounterexampleReproduceIt) {
     const std::string line = LineOf(told, "  " + word);
     return line.substr(line.find("faultline ") + 10);
   };
-  const std::string judge = after("judge");
+  const std::string judge = after("then check");
   const std::string file = judge.substr(6, judge.find(".jsonl") + 6 - 6);
   const std::string first = *scenarios::ReadFile(file, 1 << 24);
-  EXPECT_EQ(Faultline(after("keep")).code, 0);
+  EXPECT_EQ(Faultline(after("save it")).code, 0);
   EXPECT_EQ(*scenarios::ReadFile(file, 1 << 24), first)
       << "the fault schedule is the same for two protocols as for three";
   const Result judged = Faultline(judge);

@@ -38,8 +38,8 @@ constexpr std::uint64_t kHalvesDebt = 20;
 constexpr std::uint64_t kMostEffort = 32, kMostOtherSeeds = 48, kPiecesPerEffort = 4, kRunsPerEffort = 16;
 // A random pass spends about kEventsOfATurn at a time, and gives up after kRandomTurns turns without success.
 constexpr std::uint64_t kEventsOfATurn = 30'000, kRandomTurns = 400;
-// A version may take 1/kDetour more events than the one that it comes from.
-constexpr std::uint64_t kDetour = 4;
+// Mutations start from the latest versions that cost at most 1/kDetour more than the best one.
+constexpr std::uint64_t kMostRelatives = 8, kDetour = 4;
 // A generation has kChildren, and one in kBestIsParent descends from the best version.
 constexpr std::uint64_t kChildren = 16, kBestIsParent = 8;
 
@@ -87,6 +87,7 @@ struct Descent {
   Shrunk best;
   std::uint64_t begun_at = 0, headway_at = 0;  // charges
   std::uint64_t cost_at_headway = UINT64_MAX;
+  std::deque<Shrunk> relatives{};
   Family edited{}, bred{};
   bool lasts = false;           // the best also fails under other seeds; smaller versions must too
   std::uint64_t unchecked = 0;  // adoptions under the same seed until then
@@ -170,6 +171,7 @@ class Search {
     for (const Part part : scenarios::kParts) passes.push_back({[this, part] { TakeOut(part); }});
     passes.push_back({[this] { Simplify(); }});
     passes.push_back({[this] { Repeat(scenarios::Sooner); }});
+    passes.push_back({.turn = [this] { Mutate(); }, .share = 12, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { KeepEnding(); }, .share = 6, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Aim(); }, .share = 24, .patience = kRandomTurns / 4});
     passes.push_back({.turn = [this] { Edit(); }, .share = 48, .patience = kRandomTurns});
@@ -283,6 +285,17 @@ class Search {
       return file;
     });
     descent_.best = AsItHappened(best());  // the other passes go by the windows' times
+  }
+
+  // Versions that violate under many seeds leave more relatives, so the mutations drift towards such versions.
+  void Mutate() {
+    Versions sources = AlsoWithLeastCounts(best().file);
+    for (const Shrunk& relative : descent_.relatives) {
+      if (Cost(relative) <= WithDetour(Cost(best()))) sources.push_back(relative.file);
+    }
+    Sample(WithDetour(best().events), [&](std::uint64_t number) {
+      return scenarios::MutatedCandidate(sources[number % 3 == 0 ? 0 : number / 3 % sources.size()], number);
+    });
   }
 
   // The steps that lead to a violation are usually the last ones.
@@ -431,7 +444,12 @@ class Search {
   // Adopts the first version that has the violation within `most` events, and costs at most `cost`.
   std::optional<std::size_t> TryAll(std::size_t count, const Runner::Make& make, std::uint64_t cost,
                                     std::uint64_t most) {
-    const auto accept = [&](const Shrunk& version) { return Cost(version) <= cost && MayAdopt(version); };
+    const auto accept = [&](const Shrunk& version) {
+      const std::uint64_t own = Cost(version);
+      if (own <= WithDetour(cost)) descent_.relatives.push_back(version);
+      if (descent_.relatives.size() > kMostRelatives) descent_.relatives.pop_front();
+      return own <= cost && MayAdopt(version);
+    };
     // A run that exhausts its events skips the final checks, so the limit is one higher.
     auto found = trials_.First(count, make, most + 1, accept);
     if (found) Adopt(std::move(found->second));
