@@ -3,6 +3,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <map>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -59,7 +61,13 @@ struct Exit {
   int signal = 0;  // 0: it exited with `code`
 };
 
-struct CoreFile;  // machine.h
+// A process, for a debugger.
+struct CoreFile {
+  int process = 0;
+  std::string executable{};                         // its real path
+  std::function<bool(const std::string&)> write{};  // to this real path; false: errno tells why not
+  std::map<std::string, std::string> libraries{};   // in a root: the real file for each name that one may have
+};
 
 // A process that is about to die of a signal, or to exit with an error status. Both functions read its memory.
 struct FailingProcess {

@@ -98,14 +98,6 @@ struct DamagedFile {
   std::uint64_t offset = 0;  // of the flipped bit, or the new size
 };
 
-// A process, for a debugger.
-struct CoreFile {
-  int process = 0;
-  std::string executable{};                         // its real path
-  std::function<bool(const std::string&)> write{};  // to this real path; false: errno tells why not
-  std::map<std::string, std::string> libraries{};   // in a root: the real file for each name that one may have
-};
-
 struct ThreadState {
   int id = 0;
   std::string activity{};  // "waits for a mutex that thread 101 holds"
