@@ -36,7 +36,9 @@ cd 2879d015
 corrected leader_crash own_traces tier_swarm zab_swarm
 grep -qx '12 files: 8 reproduced, 4 diverged' out || fail "$(cat out)"
 "$build/faultline" replay corrected --progress never >out || :
-[ "$(grep -c '^  CHANGED .* inconclusive now.*CHANGELOG' out)" = 2 ] || fail "$(cat out)"
+for line in '^  CHANGED .* inconclusive now' CHANGELOG; do
+  [ "$(grep -c "$line" out)" = 2 ] || fail "$(cat out)"
+done
 "$build/faultline" merge joined corpus --sightings sightings.txtpb >out || [ $? = 1 ] || fail "$(cat out)"
 grep -q '^fuzz  *20 runs  16 as expected  4 violated' out || fail "$(cat out)"
 for corpus in corpus ../corpus; do # a new campaign may share the folder
@@ -45,7 +47,7 @@ done
 cd ../92c520c9
 "$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
 grep -q '^[0-9]* files: [0-9]* reproduced$' out || fail "$(cat out)"
-grep -q 'missing_span.seed .*now reports trace-completeness at event' out || fail "$(cat out)"
+grep -A 2 'missing_span.seed ' out | grep -q 'now reports trace-completeness at event' || fail "$(cat out)"
 "$build/faultline" merge joined corpus >out || [ $? = 1 ] || fail "$(cat out)"
 grep -q '^fuzz  *6 runs  0 as expected  6 violated' out || fail "$(cat out)"
 "$build/faultline" check fact_logs >out || fail "$(cat out)"
