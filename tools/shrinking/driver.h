@@ -69,9 +69,9 @@ class Driver {
   template <class Run, class Fails>
   SeedCount CountFailures(std::uint64_t first, const SeedLimit& limit, Run run, Fails fails) {
     SeedCount count;
-    const auto consider = [&](std::size_t /*index*/, auto result) {
+    const auto consider = [&](std::size_t /*index*/, auto&& result) {
       ++count.runs;
-      if (fails(std::move(result))) ++count.failed;
+      if (fails(std::forward<decltype(result)>(result))) ++count.failed;
       return count.runs >= limit(count.failed);
     };
     // No job runs ahead of the present limit, since only further failures raise it.

@@ -215,18 +215,18 @@ TEST(Propagation, ReadsTheStandardFormats) {
   };
   const std::string trace = "000000000000000a000000000000000b", span = "000000000000000c";
   const std::string sampled = "00-" + trace + "-" + span + "-01", unsampled = "00-" + trace + "-" + span + "-00";
+  const std::string b3 = trace + "-" + span, b3_debug = b3 + "-d-" + span, too_long = trace + "0-" + span;
+  const std::string jaeger = trace + ":" + span + ":0:01";
   for (const Fields& fields :
-       {Fields{{"b3", trace + "-" + span + "-1"}}, Fields{{"b3", trace + "-" + span + "-d-" + span}},
+       {Fields{{"b3", b3 + "-1"}}, Fields{{"b3", b3_debug}},
         Fields{{"x-b3-traceid", trace}, {"x-b3-spanid", span}, {"x-b3-sampled", "1"}},
-        Fields{{"x-b3-traceid", trace}, {"x-b3-spanid", span}, {"x-b3-flags", "1"}},
-        Fields{{"uber-trace-id", trace + ":" + span + ":0:01"}},
+        Fields{{"x-b3-traceid", trace}, {"x-b3-spanid", span}, {"x-b3-flags", "1"}}, Fields{{"uber-trace-id", jaeger}},
         Fields{{"uber-trace-id", "a000000000000000b%3Ac%3A0%3A3"}}, Fields{{"traceparent", sampled}, {"b3", "1-2-0"}}})
     EXPECT_EQ(read(fields), sampled) << fields.begin()->second;
-  for (const Fields& fields : {Fields{{"b3", trace + "-" + span}}, Fields{{"uber-trace-id", trace + ":c:0:0"}}})
+  for (const Fields& fields : {Fields{{"b3", b3}}, Fields{{"uber-trace-id", trace + ":c:0:0"}}})
     EXPECT_EQ(read(fields), unsampled);
-  for (const Fields& fields :
-       {Fields{}, Fields{{"b3", "1"}}, Fields{{"b3", "0-" + span}}, Fields{{"b3", trace + "0-" + span}},
-        Fields{{"x-b3-traceid", trace}}, Fields{{"uber-trace-id", trace + ":g:0:1"}}})
+  for (const Fields& fields : {Fields{}, Fields{{"b3", "1"}}, Fields{{"b3", "0-" + span}}, Fields{{"b3", too_long}},
+                               Fields{{"x-b3-traceid", trace}}, Fields{{"uber-trace-id", trace + ":g:0:1"}}})
     EXPECT_EQ(read(fields), "none");
 }
 

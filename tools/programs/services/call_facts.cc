@@ -30,10 +30,10 @@ class CallSupplier {
       if (call.parent != 0 && index.OwnerOf(call) == call.from) carrying_routes_.insert(RouteFrom(call));
       if (circumstances.IsClient(call.from)) load_began_ = std::min(load_began_, call.read.time);
     }
-    for (auto call = log_.calls.rbegin(); call != log_.calls.rend(); ++call) {
-      if (HasOneMarker(*call) && !circumstances.IsExempt(*call) && ReachesService(*call))
-        relays_.emplace(call->from, call->marker);
-    }
+    std::for_each(log_.calls.rbegin(), log_.calls.rend(), [&](const auto& call) {
+      if (HasOneMarker(call) && !circumstances.IsExempt(call) && ReachesService(call))
+        relays_.emplace(call.from, call.marker);
+    });
   }
 
   CallFindings Take(const Audit& audit) && {
