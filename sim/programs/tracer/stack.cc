@@ -92,7 +92,7 @@ std::string ShortName(const char* symbol) {
 std::string FunctionAt(Dwfl_Module* module, Dwarf_Addr place) {
   std::string name = ShortName(dwfl_module_addrname(module, place));
   for (const char* suffix : {".cold.", ".part.", ".isra.", ".constprop."})
-    name = name.substr(0, (name + ".").find(suffix));
+    name = name.substr(0, absl::StrCat(name, ".").find(suffix));
   return name;
 }
 
