@@ -20,7 +20,7 @@ GOCACHE=$work/cache go build -ldflags '-s -w' -o stripped_server "$sources/serve
 reports() {
   cat >s.txtpb <<END
 cluster { programs { nodes: 1 command: "./$1" env: "${3-A=b}" } }
-faults { kind: "kill" at: "1s" lasts: "1s" }
+faults { kind: "crash" params { key: "keeps" value: "all" } at: "1s" lasts: "1s" }
 run { duration: "3s" }
 END
   "$program" run s.txtpb --allow-programs --save s.seed | tee report

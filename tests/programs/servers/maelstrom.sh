@@ -113,5 +113,5 @@ expect 3 'answers "topology" with error 10 "not yet"' play broadcast refuses 1
 expect 0 'cas-linearizability +holds' "$program" run maelstrom --verbose
 expect 0 'cas-linearizability +holds' "$program" run maelstrom:random --verbose
 expect 0 'as seen by its clients' "$program" run maelstrom:no_sync
-expect 0 'c[0-9] gets [0-9]' "$program" run maelstrom:no_sync
+expect 0 'c[0-9] gets [0-9n]' "$program" run maelstrom:no_sync
 [ "$failures" = 0 ]
