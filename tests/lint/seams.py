@@ -70,6 +70,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/experiments/hints.cc": "control runs of programs would take too long",
     "tools/experiments/overwrite.cc": "it repeats a run to improve a sentence, which would take too long for programs",
     "tools/experiments/summary.cc": "it adds up the assertions and unsupported calls of programs",
+    "tools/findings/failure.cc": "only programs have a record of calls, which names the failing service",
     "tools/findings/fix_check.cc": "a fix must still run the tests, assertions and operations of programs",
     "tools/findings/repeated_search.cc": "a run that meets a limit of the simulated kernel has tested nothing",
     "tools/findings/replay.cc": "only programs have a platform to compare, and may meet a limit of the kernel",
@@ -95,6 +96,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/views/replay_text.cc": "programs get remarks on their platform",
     "tools/views/report_json.cc": "a report of programs has more fields",
     "tools/views/report_text.cc": "a report of programs quotes a log, and has a line about their processes",
+    "tools/workloads/promises.cc": "released seed files of programs keep the final reads of their kernel's version",
     "tools/workloads/workload_driver.cc": "only the supervisor of a program knows how its process has ended",
 }
 

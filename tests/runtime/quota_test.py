@@ -95,13 +95,13 @@ class Factors(Case):
     def test_memory_and_disk(self):
         fixed = stated(r"(\d+) MiB for the process")
         for protocol, (name, spans, pattern) in itertools.product(["raft", "causal_broadcast"], [
-            (b"x" * 170, 100, r"(\d+) times the quota for spans of 200 bytes"),
-            (b"x" * 170, 1000, r"(\d+) times the quota for spans of 200 bytes"),
-            (b"", 1000, r"(\d+) times the quota in memory"),
+            (b"x" * 170, 100, r"(\d+) times the quota if spans have 200 bytes"),
+            (b"x" * 170, 1000, r"(\d+) times the quota if spans have 200 bytes"),
+            (b"", 1000, r"(\d+) times the quota for smaller ones"),
         ]):
             with self.subTest(protocol=protocol, name=len(name), spans=spans):
                 node, disk = self.fill(protocol, name, spans)
-                self.assertLess(disk, stated(r"(\d+) times the quota on disk") * self.QUOTA * MIB)
+                self.assertLess(disk, stated(r"Disk: (\d+) times the quota") * self.QUOTA * MIB)
                 self.assert_memory_below(node, stated(pattern) * self.QUOTA + fixed)
                 node.kill()
                 node.start()
