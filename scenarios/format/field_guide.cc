@@ -234,8 +234,7 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
   return offers;
 }
 
-// The likely names, the best first.
-std::vector<Offer> MeantIn(const Message& message, const std::string& block, std::string_view name,
+std::vector<Offer> SeekMeant(const Message& message, const std::string& block, std::string_view name,
                            const std::vector<std::string>& names) {
   constexpr std::size_t kMostOffered = 3;
   const std::string nearest(core::Nearest(name, names));
@@ -250,6 +249,22 @@ std::vector<Offer> MeantIn(const Message& message, const std::string& block, std
   }
   if (meant.empty() && !nearest.empty()) meant.push_back({{nearest}, "\"" + nearest + "\""});
   return meant;
+}
+
+// The likely names, the best first. One misplaced brace makes many fields unknown, often with the same name.
+std::vector<Offer> MeantIn(const Message& message, const std::string& block, std::string_view name,
+                           const std::vector<std::string>& names) {
+  constexpr std::size_t kMostKept = 4096;
+  thread_local std::map<std::vector<std::string>, std::vector<Offer>> known;
+  if (known.size() > kMostKept) known.clear();
+  const auto* const fault = dynamic_cast<const faultline::scenarios::Fault*>(&message);
+  const auto* const cluster = dynamic_cast<const faultline::scenarios::Cluster*>(&message);
+  const auto [place, is_new] =
+      known.try_emplace({std::string(message.GetTypeName()), block, std::string(name), absl::StrJoin(names, " "),
+                         fault != nullptr ? fault->kind() : "",
+                         cluster != nullptr && parameters_of_protocol != nullptr ? cluster->protocol() + "." : ""});
+  if (is_new) place->second = SeekMeant(message, block, name, names);
+  return place->second;
 }
 
 // `traces { tiers { name: "gateway" batch { timeout: "200ms" } } }`: the field in its blocks, with their required

@@ -4,6 +4,7 @@
 #include <array>
 #include <map>
 #include <set>
+#include <unordered_map>
 #include <utility>
 
 #include "absl/strings/ascii.h"
@@ -113,12 +114,34 @@ std::set<std::string> StemsOf(std::string_view text) {
   return stems;
 }
 
-std::set<std::string> SynonymsOf(const std::string& stem) {
-  std::set<std::string> synonyms;
-  for (const std::string_view line : kSynonyms) {
-    if (std::set<std::string> stems = StemsOf(line); stems.contains(stem)) synonyms.merge(stems);
+// Each guess meets the same several hundred names and descriptions, and a file can have many wrong guesses.
+class StemCache {
+ public:
+  // The result is valid until the next call of Trim.
+  const std::set<std::string>& Of(const std::string& text) {
+    const auto [place, is_new] = stems_.try_emplace(text);
+    if (is_new) place->second = StemsOf(text);
+    return place->second;
   }
-  return synonyms;
+  void Trim() {
+    constexpr std::size_t kMostTexts = 10000;
+    if (stems_.size() > kMostTexts) stems_.clear();
+  }
+
+ private:
+  std::unordered_map<std::string, std::set<std::string>> stems_;
+};
+
+const std::set<std::string>& SynonymsOf(const std::string& stem) {
+  static const auto by_stem = [] {
+    std::map<std::string, std::set<std::string>> all{{"", {}}};
+    for (const std::string_view line : kSynonyms) {
+      const std::set<std::string> stems = StemsOf(line);
+      for (const std::string& one : stems) all[one].insert(stems.begin(), stems.end());
+    }
+    return all;
+  }();
+  return by_stem.at(by_stem.contains(stem) ? stem : "");
 }
 
 using Guess = std::map<std::string, std::set<std::string>>;  // its stems, with their synonyms
@@ -137,16 +160,18 @@ bool IsQualifier(const std::string& stem) {
   return qualifiers.contains(stem);
 }
 
-int PointsOf(const Guess& guess, const Described& candidate) {
-  const std::set<std::string> name = StemsOf(candidate.name), context = StemsOf(candidate.context),
-                              description = StemsOf(candidate.description);
+int PointsOf(const Guess& guess, const Described& candidate, StemCache& stems) {
+  const std::set<std::string>& name = stems.Of(candidate.name);
+  const std::set<std::string>& context = stems.Of(candidate.context);
+  const std::set<std::string>& description = stems.Of(candidate.description);
   std::set<std::string> matched;
   int points = 0, counted = 0;
   bool is_described = false, is_named = false, lacks_word = false, is_vague = false;
   for (const auto& word : guess) {
     const auto is_synonym = [&word](const std::string& other) { return word.second.contains(other); };
     const auto in = [&](const std::set<std::string>& words, int itself, int synonym) {
-      return words.contains(word.first) ? itself : std::ranges::any_of(words, is_synonym) ? synonym : 0;
+      const auto is_among_them = [&words](const std::string& other) { return words.contains(other); };
+      return is_among_them(word.first) ? itself : std::ranges::any_of(word.second, is_among_them) ? synonym : 0;
     };
     for (const std::string& part : name) {
       if (part == word.first || is_synonym(part)) matched.insert(part);
@@ -182,9 +207,12 @@ std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vec
   for (const std::string& stem : meaning::StemsOf(guess)) words[stem] = meaning::SynonymsOf(stem);
   for (const char* filler : {"per", "of", "the", "num", "number"}) words.erase(filler);
   if (words.empty()) return {};
+  thread_local meaning::StemCache stems;
+  stems.Trim();
   std::vector<std::pair<int, std::size_t>> ranked;
   for (std::size_t place = 0; place < candidates.size(); ++place) {
-    if (const int points = meaning::PointsOf(words, candidates[place]); points > 0) ranked.emplace_back(-points, place);
+    const int points = meaning::PointsOf(words, candidates[place], stems);
+    if (points > 0) ranked.emplace_back(-points, place);
   }
   std::ranges::sort(ranked);
   std::vector<std::size_t> places;
