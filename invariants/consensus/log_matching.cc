@@ -16,13 +16,10 @@ struct Place {
   core::List<Link> others;  // usually empty
 
   std::uint64_t& ChainOf(core::Epoch epoch, std::uint64_t chain) {
+    if (first.chain == 0) first = {epoch, chain};  // the place was empty; an entry may well have epoch 0
     if (first.epoch == epoch) return first.chain;
     for (Link& link : others) {
       if (link.epoch == epoch) return link.chain;
-    }
-    if (first.epoch == core::Epoch{}) {
-      first = {epoch, chain};
-      return first.chain;
     }
     return others.emplace_back(Link{epoch, chain}).chain;
   }
@@ -49,9 +46,11 @@ facts::EntryAppended Entry(std::uint64_t index, std::uint64_t epoch, std::uint64
 }
 
 void Accepted(Story& story) {
+  story(0, Entry(1, 0, 40));
   story(1, Entry(1, 1, 10));
   story(2, Entry(1, 1, 10));
   story(3, Entry(1, 2, 30));
+  story(4, Entry(1, 0, 40));
 }
 void Rejected(Story& story) {
   story(1, Entry(1, 1, 10));
