@@ -10,6 +10,7 @@
 #include "scenarios/format/calls.h"
 #include "scenarios/format/command_words.h"
 #include "scenarios/format/latency.h"
+#include "scenarios/format/program_facts.h"
 #include "scenarios/format/program_machines.h"
 #include "scenarios/format/program_set_up.h"
 #include "scenarios/format/program_traces.h"
@@ -359,6 +360,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   if (!cluster.protocol().empty() && cluster.protocol() != sim::programs::kProtocol)
     reader.Problem("cluster.protocol", "a cluster runs a protocol or programs, not both");
   ReadGroups(cluster, reader, *plan);
+  ReadFacts(scenario, reader, *plan);
   to.plan.workload.model = ModelOf(scenario.workload());
   ReadPromise(scenario.workload(), !to.plan.workload.model.empty(), reader, *plan);
   ExtendKnownGap(to.plan);

@@ -6,6 +6,7 @@
 
 #include <cstdint>
 #include <functional>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -84,6 +85,8 @@ struct ServicesPlan {
 
 inline constexpr core::Duration kUsualDate = std::chrono::seconds(1'767'225'600);  // 2026-01-01 00:00 UTC
 
+struct FactsPlan;  // facts.h
+
 struct ProgramsPlan {
   std::vector<GroupPlan> groups{};
   std::vector<MachinePlan> machines{};  // by node, up to the last client; one that faultline plays has no command
@@ -112,7 +115,11 @@ struct ProgramsPlan {
   core::Duration date = kUsualDate;            // of the run's beginning, since 1970
   std::vector<std::string> root_paths{};       // the real folders and archives of the roots that its nodes may have
   bool is_control = false;                     // another run asks how this one goes, so it asks no further one
+  std::shared_ptr<const FactsPlan> facts{};    // null: no program announces any
 };
+
+// As MachineStep::watch_until: the healed cluster has served nobody for the time that `progress` gives it.
+inline constexpr core::TrueTime kIsStuck = core::TrueTime::min();
 
 // The only program is a test.
 inline bool IsLoneTest(const Plan& plan) {
