@@ -22,6 +22,7 @@ bool AreAllServed(ClientGroup& clients) {
 void Engine::EndMachineStep(std::uint32_t node, const MachineStep& step) {
   if (plan_->programs->settles_until_served && !awaits_storm_ && AreAllServed(clients_))
     end_ = std::min(plan_->storm + plan_->settle, std::max(now(), step.watch_until.time_since_epoch())).count();
+  if (step.watch_until == programs::kIsStuck) end_ = now().count();
   if (step.power_fails) {
     physics_.CutPower(node, Keeps::kRandom);
     FailPower(node, step.control);

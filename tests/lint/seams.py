@@ -14,6 +14,7 @@ import sys
 
 MAY_NAME_INVARIANTS = {
     "scenarios/format/programs.cc": "a known gap in linearizability implies one in durability",
+    "scenarios/swarm/swarm_programs.cc": "it draws the invariant that a run goes on to, below the catalogue",
     "sim/node_crash.cc": "the engine itself reports a violation of no-crash",
     "sim/node_crash.h": "it defines kNoCrash",
     "sim/run.cc": "no-crash can hold without any fact",
@@ -33,6 +34,7 @@ MAY_NAME_INVARIANTS = {
     "tools/explaining/protocol_story.cc": "no single request proves a violation of availability",
     "tools/findings/stored_signature.cc": "stored crashes and assertions have signatures of their own",
     "tools/programs/collectors/pipeline.cc": "a known gap in span-integrity must not end the run",
+    "tools/programs/facts/fact_rules.cc": "only this invariant of memberships checks a fixed one",
     "tools/shrinking/shrinker.cc": "a limit on availability is meant for the scenario's own load",
     "tools/views/report_text.cc": "lost spans are shown beside completeness, even if that holds",
     "tools/views/span_report.h": "it defines kOfCompleteness",

@@ -60,10 +60,12 @@ struct AssertionReader::Assertion {
   std::string name;
   std::string_view condition, hit, details;  // as JSON, since other events may use these keys differently
   std::string location;
+  bool is_fact = false;
 
   void Read(tracing::JsonReader& in) {
     in.BeginObject();
     while (const auto key = in.NextKey()) {
+      is_fact = is_fact || *key == "fact";
       if (*key == "antithesis_assert") {
         ReadSdkForm(in);
       } else if (std::ranges::count(kAssertionKinds, *key) > 0 && in.Peek() == tracing::JsonReader::Kind::kString) {
@@ -141,7 +143,9 @@ void AssertionReader::ReadLine() {
   in.ReplaceHalfSurrogates();
   while (in.ok() && in.NextValue()) {
     Assertion assertion;
+    const std::string_view rest = in.Rest();
     assertion.Read(in);
+    if (in.ok() && assertion.is_fact && hear_) hear_(rest.substr(0, rest.size() - in.Rest().size()));
     if (in.ok() && !assertion.kind.empty()) Count(assertion);
     if (counts_.size() > sim::kMostAssertions) in.Fail(absl::StrCat("want at most ", sim::kMostAssertions, " names"));
   }
@@ -164,7 +168,8 @@ void AssertionReader::Count(const Assertion& assertion) {
 
 void AssertionReader::ThrowIfInvalid() const {
   if (error_.empty()) return;
-  throw Misconfigured("writes an invalid assertion: " + Excerpt(error_, kLongestAssertionText) + "\n    " +
+  const std::string what = hear_ ? "fact or assertion" : "assertion";
+  throw Misconfigured("writes an invalid " + what + ": " + Excerpt(error_, kLongestAssertionText) + "\n    " +
                       Excerpt(line_, kLongestAssertionText));
 }
 

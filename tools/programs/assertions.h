@@ -9,8 +9,10 @@
 // condition of each process, so counts are lower bounds.
 #pragma once
 
+#include <functional>
 #include <string>
 #include <string_view>
+#include <utility>
 
 #include "sim/assertion_counts.h"
 #include "tools/programs/behaviour.h"
@@ -22,6 +24,8 @@ class AssertionReader {
   AssertionReader(Host& host, std::string node, sim::AssertionCounts& counts)
       : host_(host), node_(std::move(node)), counts_(counts) {}
 
+  // `hear` gets each object with the key "fact"; see facts/statement.h.
+  void PassFactsTo(std::function<void(std::string_view)> hear) { hear_ = std::move(hear); }
   // It runs within a system call, so it leaves errors to ThrowIfInvalid.
   void Read(std::string_view bytes);
   void ThrowIfInvalid() const;
@@ -37,6 +41,7 @@ class AssertionReader {
   Host& host_;
   std::string node_;
   sim::AssertionCounts& counts_;
+  std::function<void(std::string_view)> hear_;
   std::string line_;
   std::string error_;
 };

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <memory>
+#include <optional>
 #include <vector>
 
 #include "sim/programs/report.h"
@@ -9,6 +10,7 @@
 #include "sim/time_bounds.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/computer.h"
+#include "tools/programs/facts/fact_rules.h"
 #include "tools/programs/maelstrom/operations.h"
 
 namespace tools::programs {
@@ -33,6 +35,22 @@ bool ServesWithoutFaults(const Job& job) {
          });
 }
 
+// Seed files of earlier editions keep their length.
+bool EndsWhenStuck(const sim::Plan& plan) {
+  return plan.programs->settles_until_served && plan.workload.clients > 0 && plan.programs->maelstrom.empty() &&
+         !plan.programs->services && plan.programs->machines.front().kernel.is_fifth_or_later();
+}
+
+// An operation with only `begin` is given up when the faults end. Any other must be finished first.
+bool HasLongOperations(const sim::Plan& plan) {
+  const bool counts_all = !plan.programs->machines.front().kernel.is_fifth_or_later();
+  return std::ranges::any_of(plan.programs->operators, [counts_all](const sim::programs::OperatorPlan& member) {
+    return std::ranges::any_of(member.operations, [counts_all](const sim::programs::OperationPlan& operation) {
+      return counts_all || operation.stops || !operation.end.empty();
+    });
+  });
+}
+
 bool IsFailure(const Fact& fact) {
   return std::holds_alternative<facts::LibraryFailed>(fact) || std::holds_alternative<facts::RestartFailed>(fact) ||
          std::holds_alternative<facts::AssertionFailed>(fact);
@@ -47,14 +65,22 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
         cluster_(cluster) {
     if (cluster.setup.driver) AddObserver(cluster.setup.driver->Attach(*this));
     for (invariants::Monitor* observer : cluster.setup.observers) AddObserver(*observer);
+    if (cluster.announcements) cluster.fact_rules = &fact_rules_.emplace(cluster.setup, *cluster.announcements, *this);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     if (std::holds_alternative<facts::Closing>(fact)) cluster_.closing = true;
+    const auto* const settle = std::get_if<facts::TimeToSettle>(&fact);
+    if (settle != nullptr && EndsWhenStuck(cluster_.setup.plan)) cluster_.time_to_serve = settle->needed;
     Recording::OnEngineFact(node, fact);
+    if (fact_rules_) fact_rules_->OnEngineFact(node, fact);
   }
   // The facts of failures have only a sentence, so their details come from the cluster.
   void OnFact(core::NodeId node, const Fact& fact) {
-    if (!IsFailure(fact) || cluster_.failures.empty()) return Recording::OnFact(node, fact);
+    if (!IsFailure(fact) || cluster_.failures.empty()) {
+      Recording::OnFact(node, fact);
+      if (fact_rules_) fact_rules_->OnFact(node, fact);
+      return;
+    }
     const std::vector<invariants::Monitor*> holding = Holding();
     Recording::OnFact(node, fact);
     for (invariants::Monitor* monitor : holding) {
@@ -67,7 +93,9 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     std::erase_if(progress, [](std::string_view name) { return invariants::HasTraits(name, invariants::kOfLosses); });
     const bool has_clients = cluster_.setup.plan.workload.clients > 0;
     const std::string idle(cluster_.served ? cluster_.setup.evidence.NeverAcknowledged() : "operation");
-    if (!idle.empty() && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
+    // A cluster that has taken the first write, and then nothing at all, has failed on its load.
+    const bool has_broken = cluster_.has_first_write && !cluster_.served && EndsWhenStuck(cluster_.setup.plan);
+    if (!idle.empty() && !has_broken && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
       Excuse(progress, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
     for (const auto& computer : cluster_.computers) {
       if (const std::string work = computer->UnfinishedWork(); !work.empty())
@@ -82,6 +110,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     cluster_.workload.Witness([this](core::NodeId node, const SuppliedFact& fact) { return SupplyFact(node, fact); });
     if (const std::optional<sim::Ratio> share = cluster_.setup.plan.availability)
       tell(facts::kNobody, cluster_.setup.evidence.Successes(*share));
+    if (fact_rules_) fact_rules_->AtEnd();
     Recording::AtEnd();
   }
 
@@ -102,6 +131,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
   }
 
   Cluster& cluster_;
+  std::optional<FactRules> fact_rules_;
 };
 
 // Programs report no log versions, which the session guarantees need. The rules on vitals assume a known protocol.
@@ -123,6 +153,7 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   setup.Announces<facts::LibraryStarted, facts::LibraryFailed, facts::DiskBetrayed, facts::RestartSucceeded,
                   facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>();
   if (plan.availability) setup.Announces<facts::SuccessesCounted>();
+  if (plan.programs->facts) SelectFactRules(setup);
   return setup;
 }
 
@@ -132,8 +163,7 @@ void CompleteSetup(Setup& setup) {
   if (plan.workload.clients > 0) plan.normal_gap = std::min(plan.patience, plan.workload.timeout);
   core::Duration recovery = sim::SettleNeeded(plan) + kRestartDelay;
   // The storm may end in the middle of an operation, or of a first start.
-  const auto has_operations = [](const sim::programs::OperatorPlan& one) { return !one.operations.empty(); };
-  if (std::ranges::any_of(plan.programs->operators, has_operations)) recovery *= 3;
+  if (HasLongOperations(plan)) recovery *= 3;
   if (plan.programs->attacks_first_start) recovery += plan.programs->ready_timeout / 2;
   plan.settle_needed = HasFaults(plan) ? recovery + LongestTcpBackOff(plan) : recovery;
   // The factor allows for faults whose effects outlast the storm.
@@ -152,7 +182,7 @@ void CompleteSetup(Setup& setup) {
 // The reports of the nodes and invariants count these facts.
 void DropCountedFacts(sim::Report& report) {
   for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed", "MessagesCounted",
-                             "SpreadMeasured", "SuccessesCounted"})
+                             "SpreadMeasured", "SuccessesCounted", "SnapshotTaken", "ViewRecovered"})
     std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
 }
 
@@ -192,6 +222,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   if (!report.violation && !HasEarlierRules(cluster.setup.plan))
     cluster.operations.AddShortfalls(report.programs->evidence);
   cluster.workload.Finish(report);
+  if (cluster.fact_rules != nullptr) cluster.fact_rules->Finish(report);
   if (report.violation && report.violation->stack.empty()) report.violation->stack = report.violation->details.stack;
 }
 
@@ -206,6 +237,8 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   CompleteSetup(setup);
 
   Cluster cluster{setup, *workload};
+  if (plan->programs->facts)
+    cluster.announcements.emplace(*plan->programs->facts, plan->programs->machines.front().kernel.first_ip);
   for (std::uint32_t node = 0; node < setup.nodes; ++node)
     cluster.computers.push_back(std::make_unique<Computer>(cluster, node));
   HistoryRecorder recorder(/*stores_told=*/false);
@@ -251,7 +284,9 @@ absl::StatusOr<sim::Report> RunCalmly(Setup& setup, std::uint64_t seed) {
 }
 
 Protocol DescribePrograms() {
-  const auto& facts = core::kTypeNames<Fact>;
+  // The election of a leader is an action, and programs announce neither of the other two.
+  std::vector<std::string> facts(core::kTypeNames<Fact>.begin(), core::kTypeNames<Fact>.end());
+  for (const char* name : {"LeaderElected", "SnapshotTaken", "MembershipAdopted"}) std::erase(facts, name);
   const auto& messages = core::kTypeNames<Message>;
   Protocol entry;
   entry.name = sim::programs::kProtocol;
@@ -266,8 +301,8 @@ Protocol DescribePrograms() {
   };
   entry.run = entry.collect = RunPrograms;
   const auto& actions = sim::programs::kActionNames;
-  entry.of_clients = entry.of_collectors = {
-      {facts.begin(), facts.end()}, {messages.begin(), messages.end()}, {}, {actions.begin(), actions.end()}};
+  entry.of_clients =
+      entry.of_collectors = {facts, {messages.begin(), messages.end()}, {}, {actions.begin(), actions.end()}};
   entry.origin = Origin::kShipped;
   entry.takes_calls = true;
   return entry;

@@ -11,6 +11,7 @@
 #include "sim/digest.h"
 #include "sim/programs/capture.h"
 #include "sim/programs/report.h"
+#include "tools/programs/facts/fact_rules.h"
 
 namespace tools::programs {
 namespace {
@@ -27,7 +28,9 @@ core::Duration DrawClockOffset(Host& host) {
 }  // namespace
 
 Computer::Computer(Cluster& cluster, std::uint32_t node)
-    : cluster_(cluster), node_(node), assertions_(*this, Name(), cluster.assertions) {}
+    : cluster_(cluster), node_(node), assertions_(*this, Name(), cluster.assertions) {
+  if (AnnouncesFacts()) assertions_.PassFactsTo([this](std::string_view fact) { Hear(ReadStatement(fact), fact); });
+}
 
 bool Computer::IsOutOfDate(sim::Physics& physics) const {
   const sim::MachineFaults& machine = physics.machines[node_];
@@ -107,13 +110,7 @@ void Computer::EndStep(Node& shown) {
   } else {
     Cancel(kWake);
   }
-  for (std::uint32_t member = 0; member < cluster_.setup.plan.nodes; ++member)
-    step_->watch_until = std::max(step_->watch_until, cluster_.computers[member]->WatchUntil(step_->physics));
-  const sim::Plan& plan = cluster_.setup.plan;
-  if (plan.programs->has_test && !cluster_.computers[FirstClientOf(plan)]->life_.has_ended)
-    step_->watch_until = core::TrueTime::max();
-  step_->watch_until = std::max(step_->watch_until, cluster_.workload.WatchUntil(*step_));
-  if (sim::programs::IsLoneTest(plan)) step_->watch_until = life_.has_ended ? now() : core::TrueTime{plan.storm};
+  SetEndOfRun();
   shown.starts = starts_;
   shown.syncs = disk_.counts().syncs;
   shown.finished = behaviour_->finished();
@@ -128,6 +125,22 @@ void Computer::EndStep(Node& shown) {
     throw sim::programs::Unsupported(
         absl::StrCat("has made ", calls_, " system calls, and all nodes may make ", budget, " (run.max_calls)"));
   }
+}
+
+void Computer::SetEndOfRun() {
+  for (std::uint32_t member = 0; member < cluster_.setup.plan.nodes; ++member)
+    step_->watch_until = std::max(step_->watch_until, cluster_.computers[member]->WatchUntil(step_->physics));
+  const sim::Plan& plan = cluster_.setup.plan;
+  if (plan.programs->has_test && !cluster_.computers[FirstClientOf(plan)]->life_.has_ended)
+    step_->watch_until = core::TrueTime::max();
+  step_->watch_until = std::max(step_->watch_until, cluster_.workload.WatchUntil(*step_));
+  if (sim::programs::IsLoneTest(plan)) step_->watch_until = life_.has_ended ? now() : core::TrueTime{plan.storm};
+
+  // More time would only let the clients of a stuck cluster fail more often.
+  if (step_->watch_until > now()) cluster_.last_sign_of_life = now();
+  const bool is_stuck = cluster_.time_to_serve && now() > cluster_.last_sign_of_life + *cluster_.time_to_serve;
+  if (cluster_.fact_rules != nullptr && cluster_.fact_rules->Waits()) step_->watch_until = core::TrueTime::max();
+  if (is_stuck && !cluster_.setup.evidence.WasServedAfterHealing()) step_->watch_until = sim::programs::kIsStuck;
 }
 
 void Computer::SetClocks() {
@@ -157,6 +170,7 @@ void Computer::StartProcess() {
   console_.Remark("starts", now().time_since_epoch());
   if (cluster_.setup.wire) cluster_.setup.wire->OnStart(Here());
   behaviour_->Start();
+  BeginFacts();
   ObserveStart();
 }
 
@@ -175,6 +189,7 @@ void Computer::Receive(std::uint32_t from, const sim::programs::Packet& packet) 
 void Computer::Run() {
   next_run_ = behaviour_->Run();
   assertions_.ThrowIfInvalid();
+  if (!malformed_fact_.empty()) throw Misconfigured(malformed_fact_);
   if (const auto exit = std::exchange(life_.exit, std::nullopt); exit && !step_->power_fails) Supervise(*exit);
   Operate();
 }
@@ -249,12 +264,14 @@ void Computer::NoteLoss(std::string_view cause) {
   damage_ = cause;
   cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";
   cluster_.setup.evidence.Excuse(node_);
+  SuspendFacts();
 }
 
 void Computer::NoteDamage(std::string_view cause) {
   damage_ = cause;
   cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";
   Announce(facts::DiskBetrayed{std::string(cause)});
+  SuspendFacts();
 }
 
 void Computer::AddTo(sim::Report& report) {

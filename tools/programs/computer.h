@@ -19,6 +19,7 @@
 #include "sim/model/physics.h"
 #include "tools/programs/assertions.h"
 #include "tools/programs/console.h"
+#include "tools/programs/facts/announcements.h"
 #include "tools/programs/go_traceback.h"
 #include "tools/programs/moments.h"
 #include "tools/programs/node.h"
@@ -33,6 +34,8 @@ namespace tools::programs {
 
 // The supervisor's wait before it starts a failed process again.
 inline constexpr core::Duration kRestartDelay = std::chrono::seconds(1);
+
+class FactRules;
 
 class Computer final : public Host {
  public:
@@ -121,6 +124,7 @@ class Computer final : public Host {
   // --- computer.cc ---
   void BeginStep();
   void EndStep(Node& shown);
+  void SetEndOfRun();
   void SetClocks();
   [[nodiscard]] core::Duration WallClock() const;
   void FailPower(sim::Keeps keeps);
@@ -160,11 +164,20 @@ class Computer final : public Host {
   void Observe(const sim::programs::FileAction& file) override;
   void ObserveLine(const std::string& line);
   void Replied(std::uint32_t member, facts::Operation operation) override;
-  void TakeRole(sim::Role role, const std::string& line);
+  // False: it has that role already.
+  bool TakeRole(sim::Role role, const std::string& line);
   void ShowRole(Node& shown) const;
   void Reach(sim::programs::Moment moment);
   [[nodiscard]] bool Interrupts() const override;
   [[nodiscard]] bool is_member() const;
+
+  // --- facts/hearing.cc ---
+  [[nodiscard]] bool AnnouncesFacts() const;
+  void BeginFacts();
+  void HearLogLine(const std::string& line);
+  void Hear(absl::StatusOr<Statement> statement, std::string_view line);
+  void TakeRoleOf(const Fact& fact, std::string_view line);
+  void SuspendFacts();
 
   // --- supervision.cc ---
   void Supervise(sim::programs::Exit exit);
@@ -255,6 +268,7 @@ class Computer final : public Host {
   Work work_;
   TaskRunner task_{*this};
   AssertionReader assertions_;
+  std::string malformed_fact_;  // the error that ends the run
   std::uint64_t starts_ = 0;
   std::uint64_t calls_ = 0;
   std::optional<core::TrueTime> first_sent_;
@@ -293,6 +307,11 @@ struct Cluster {
   std::vector<sim::programs::Stall> stalls{};
   bool may_start_well = false;           // a control run has shown it
   std::deque<core::Details> failures{};  // of the failures that are announced, and that the invariants have yet to see
+  std::optional<Announcements> announcements{};  // with `facts`
+  const FactRules* fact_rules = nullptr;
+  bool has_first_write = false;                   // the write that `ready` waits for has succeeded
+  core::TrueTime last_sign_of_life{};             // a request succeeded, or some node was not yet expected to serve
+  std::optional<core::Duration> time_to_serve{};  // that `progress` gives the healed cluster
   std::vector<std::unique_ptr<Computer>> computers{};
 
   // --- export/taps.cc ---

@@ -124,6 +124,7 @@ bool Computer::runs() const { return step_->physics.processes[node_].up() && !pa
 
 void Computer::Answer(core::RequestId id, Reply reply) {
   cluster_.served = cluster_.served || reply.ok();
+  if (reply.ok()) cluster_.last_sign_of_life = now();
   env_->Reply(id, std::move(reply));
 }
 

@@ -111,6 +111,10 @@ std::string_view EvidenceLog::NeverAcknowledged() const {
   return idle == operations_.end() ? "" : idle->first;
 }
 
+bool EvidenceLog::WasServedAfterHealing() const {
+  return std::ranges::any_of(operations_, [](const auto& entry) { return entry.second.healed.shown > 0; });
+}
+
 facts::SuccessesCounted EvidenceLog::Successes(sim::Ratio required) const {
   facts::SuccessesCounted counted{.required_per_billion = required.parts_per_billion};
   for (const auto& [name, operation] : operations_) {

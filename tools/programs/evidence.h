@@ -66,6 +66,7 @@ class EvidenceLog {
 
   // An operation that was tried and never acknowledged; empty: there is none.
   [[nodiscard]] std::string_view NeverAcknowledged() const;
+  [[nodiscard]] bool WasServedAfterHealing() const;
   [[nodiscard]] std::vector<sim::programs::Evidence> Evidence() const;
 
   [[nodiscard]] facts::SuccessesCounted Successes(sim::Ratio required) const;

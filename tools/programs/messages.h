@@ -11,10 +11,12 @@
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/facts/maelstrom_facts.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/program_facts.h"
 #include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
+#include "protocols/core/variants.h"
 #include "sim/programs/packet.h"
 #include "tools/programs/acts.h"
 
@@ -74,7 +76,14 @@ struct Reply {
   void AppendTo(std::string& text) const;
 };
 
-using Fact =
+// Facts about the program's own protocol; see facts/announcements.h.
+using AnnouncedFact =
+    std::variant<facts::EpochEntered, facts::VoteCast, facts::LeaderElected, facts::LogRecovered, facts::EntryAppended,
+                 facts::LogTruncated, facts::MatchAdvanced, facts::Committed, facts::EntryApplied, facts::SnapshotTaken,
+                 facts::SnapshotRestored, facts::MembershipAdopted, facts::ViewRecovered, facts::IncarnationTaken,
+                 facts::MemberAnswered, facts::MemberAccused, facts::MemberDeclaredDead, facts::MemberSeen>;
+
+using ObservedFact =
     std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,
                  facts::SpanConfirmed, facts::ExporterLevel, facts::ChildStarted, facts::SpanStored,
                  facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied, facts::BehindPrograms,
@@ -83,5 +92,7 @@ using Fact =
                  facts::Echoed, facts::IdGenerated, facts::FinalValue, facts::FinalReadsMissed, facts::DiskBetrayed,
                  facts::RestartSucceeded, facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed,
                  facts::CallEnded, facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted>;
+
+using Fact = core::JoinVariants<ObservedFact, AnnouncedFact>;
 
 }  // namespace tools::programs

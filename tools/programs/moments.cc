@@ -56,7 +56,8 @@ bool Moments::CountAsRare(std::string_view line) {
 
 void Computer::ObserveStart() {
   if (!is_member()) return;
-  const bool has_roles = !RolePatternsOf(cluster_.setup.plan, node_).leader.empty();
+  const bool has_roles = !RolePatternsOf(cluster_.setup.plan, node_).leader.empty() ||
+                         (AnnouncesFacts() && cluster_.setup.plan.programs->facts->all.Has(FactKind::kLeader));
   if (starts_ == 1 && !has_roles) step_->physics.roles.roleless.push_back(node_);
   if (starts_ > 1) life_.recovers_until = now() + kRecoveryLasts;
   Reach({.node = node_, .action = Action::kStarted});
@@ -91,8 +92,9 @@ void Computer::ObserveLine(const std::string& line) {
   if (!work_.plan.ready_line.empty() && sim::MatchesPattern(work_.plan.ready_line, line)) work_.has_logged_ready = true;
   Reach({.node = node_, .action = Action::kLogged, .text = line});
   if (cluster_.moments.CountAsRare(line)) Reach({.node = node_, .action = Action::kLoggedRarely, .text = line});
+  HearLogLine(line);
   const std::optional<sim::Role> role = RoleInLine(RolePatternsOf(cluster_.setup.plan, node_), line);
-  if (role) TakeRole(*role, line);
+  if (role && TakeRole(*role, line)) Record([&] { return acts::TakesRole{*role}; });
 }
 
 void Computer::Replied(std::uint32_t member, facts::Operation operation) {
@@ -100,17 +102,17 @@ void Computer::Replied(std::uint32_t member, facts::Operation operation) {
   Reach({.node = member, .action = Action::kReplied, .text = operation == facts::Operation::kRead ? "read" : "write"});
 }
 
-// No fact is announced: a log line has no epoch, so the invariants of elections could not judge it.
-void Computer::TakeRole(sim::Role role, const std::string& line) {
+// It announces no fact: a role has no epoch, so the invariants of elections could not judge it.
+bool Computer::TakeRole(sim::Role role, const std::string& line) {
   sim::Roles& roles = step_->physics.roles;
   const bool leads = role == sim::Role::kLeader, led = roles.leader == node_;
-  if (std::exchange(life_.role, role) == role && leads == led) return;
-  Record([&] { return acts::TakesRole{role}; });
+  if (std::exchange(life_.role, role) == role && leads == led) return false;
   roles.candidate[node_] = role == sim::Role::kCandidate;
   if (led) roles.leader.reset();
-  if (!leads) return;
+  if (!leads) return true;
   roles.leader = node_;
   Reach({.node = node_, .action = Action::kLeaderElected, .text = line});
+  return true;
 }
 
 void Computer::ShowRole(Node& shown) const {

@@ -38,6 +38,7 @@ void Computer::PlanSetUp() {
     add([this, members] { return cluster_.ready == members; });
     add([this] {
       const std::optional<std::string> error = behaviour_->TryFirstWrite();
+      cluster_.has_first_write = !error;
       if (!error) return BeginStorm(), true;
       const Computer& server = *cluster_.computers[cluster_.setup.plan.servers->first];
       CheckReadyTimeout([&] {

@@ -9,9 +9,11 @@
 #include "absl/strings/str_join.h"
 #include "sim/fault.h"
 #include "sim/pattern.h"
+#include "sim/programs/facts.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
 #include "sim/targets.h"
+#include "tools/programs/messages.h"
 
 namespace tools::programs {
 namespace {
@@ -32,6 +34,14 @@ bool HasPatterns(const sim::Plan& plan, std::vector<std::string> RolePatterns::*
   return std::ranges::any_of(plan.programs->groups, [role](const auto& group) { return !(group.roles.*role).empty(); });
 }
 
+bool Announces(const sim::Plan& plan, sim::programs::FactKind kind) {
+  return plan.programs->facts && plan.programs->facts->all.Has(kind);
+}
+
+bool KnowsLeader(const sim::Plan& plan) {
+  return HasPatterns(plan, &RolePatterns::leader) || Announces(plan, sim::programs::FactKind::kLeader);
+}
+
 const char* WhyTriggerIsRefused(const sim::Trigger& trigger, const sim::Plan& plan) {
   using sim::programs::Action;
   const std::optional<Action> action = sim::programs::ActionNamed(trigger.what);
@@ -39,15 +49,21 @@ const char* WhyTriggerIsRefused(const sim::Trigger& trigger, const sim::Plan& pl
   if (action && trigger.node && core::Number(*trigger.node) >= plan.nodes) return "that node is no member";
   if (action == Action::kStarted && !matches("")) return "a start has no text to match";
   if (action == Action::kReplied && !matches("read") && !matches("write")) return "a reply is to a 'read' or a 'write'";
-  if (action == Action::kLeaderElected && !HasPatterns(plan, &RolePatterns::leader)) return "none has `roles`";
+  if (action == Action::kLeaderElected && !KnowsLeader(plan)) return "none has `roles`";
+  if (!action && !plan.programs->facts && std::ranges::count(core::kTypeNames<AnnouncedFact>, trigger.what) > 0)
+    return "none has `facts`";
   return nullptr;
 }
 
 const char* WhyTargetIsRefused(std::string_view target, const sim::Plan& plan, bool has_traces) {
-  if (IsAmong(target, {"leader", sim::kCurrentLeader, "follower"}) && !HasPatterns(plan, &RolePatterns::leader))
+  if (IsAmong(target, {"leader", sim::kCurrentLeader, "follower"}) && !KnowsLeader(plan))
     return "their roles are unknown; add `roles`, or use any, minority, a program's name or a node like n0";
-  if (target == "candidate" && !HasPatterns(plan, &RolePatterns::candidate)) return "none has `roles.candidate`";
-  if (IsAmong(target, {"voter", "in_doubt", "shortest_log"})) return "their votes and logs are unknown";
+  const bool has_votes = Announces(plan, sim::programs::FactKind::kVote);
+  if (target == "candidate" && !has_votes && !HasPatterns(plan, &RolePatterns::candidate))
+    return "none has `roles.candidate`";
+  if (target == "in_doubt" || (target == "voter" && !has_votes) ||
+      (target == "shortest_log" && !Announces(plan, sim::programs::FactKind::kAppend)))
+    return "their votes and logs are unknown";
   if (target == "application" && plan.programs->services) return "they make their own spans; use a program's name";
   if (target == "application" && !has_traces) return "the scenario has no `traces`";
   return nullptr;

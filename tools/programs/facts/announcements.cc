@@ -1,0 +1,130 @@
+#include "tools/programs/facts/announcements.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "absl/strings/str_cat.h"
+#include "protocols/core/text.h"
+#include "tools/programs/console.h"
+
+namespace tools::programs {
+namespace announcements {
+namespace {
+
+constexpr std::size_t kMostIds = 1024, kLongestQuote = 200;
+
+// Whether every working cluster of this size states that fact.
+bool IsCertain(FactKind kind, std::uint32_t nodes) {
+  using enum FactKind;
+  if (kind == kVote || kind == kMatch || kind == kMember || kind == kAnswered) return nodes > 1;
+  return kind != kId && kind != kAccuse && kind != kDeclare && FormOf(kind).comes_with.empty();
+}
+
+}  // namespace
+}  // namespace announcements
+
+Announcements::Announcements(const sim::programs::FactsPlan& plan, sim::programs::Ip first_ip)
+    : plan_(plan), replicas_(plan), nodes_(plan.first + plan.nodes) {
+  for (std::uint32_t node = plan.first; plan.Covers(node); ++node) {
+    usual_names_[absl::StrCat("n", node)] = core::NodeId{node};
+    usual_names_[sim::programs::IpText(sim::programs::IpOf(node, first_ip))] = core::NodeId{node};
+  }
+}
+
+void Announcements::OnStart(std::uint32_t node, core::TrueTime now, Emit emit) {
+  nodes_[node] = {.began = now, .heard = nodes_[node].heard};
+  replicas_.OnStart(node);
+  if (plan_.all.Has(FactKind::kMember) && !has_stopped()) emit(facts::ViewRecovered{plan_.nodes, plan_.min_suspicion});
+}
+
+void Announcements::Take(const Speaker& speaker, Statement statement, std::string_view line, Emit emit) try {
+  if (has_stopped() || (!statement.is_logged && !plan_.written.Has(statement.kind))) return;
+  if (statement.kind == FactKind::kId) return Name(speaker.node, *statement.name);
+  Life& life = nodes_[speaker.node];
+  life.has_spoken = true;
+  life.heard = last_of_kind_[statement.kind] = speaker.now;
+  const std::optional<core::NodeId> other = statement.name ? NodeNamed(*statement.name) : core::NodeId{speaker.node};
+  // A leader knows of followers that have never started.
+  if (statement.kind == FactKind::kMatch && (other ? core::Number(*other) == speaker.node : statement.index == 0))
+    return;
+  if (!other) {
+    throw Contradiction{absl::StrCat("no node is called \"", Excerpt(*statement.name, announcements::kLongestQuote),
+                                     "\"; use names like n0 or addresses, or let each node announce its `id` first")};
+  }
+  statement.other = *other;
+  if (statement.kind >= FactKind::kIncarnation) return TakeOfSwim(speaker, statement, emit);
+  replicas_.Take(speaker.node, statement, emit);
+} catch (const Contradiction& contradiction) {
+  contradiction_ = core::Texts("the adapter made a mistake: at ", speaker.now, ", ", core::NodeId{speaker.node},
+                               " announced ", Excerpt(line, announcements::kLongestQuote), ", but ", contradiction.why);
+}
+
+void Announcements::OnDiskBetrayed(const std::string& why) {
+  if (!has_stopped() && !plan_.all.Has(FactKind::kMember)) suspended_ = why;
+}
+
+void Announcements::Name(std::uint32_t node, const std::string& name) {
+  const core::NodeId owner = ids_.try_emplace(name, core::NodeId{node}).first->second;
+  if (core::Number(owner) != node) throw Contradiction{core::Texts("that is the id of ", owner)};
+  if (ids_.size() > announcements::kMostIds) throw Contradiction{"all nodes together may have 1024 ids"};
+}
+
+std::optional<core::NodeId> Announcements::NodeNamed(const std::string& name) const {
+  if (const auto id = ids_.find(name); id != ids_.end()) return id->second;
+  const auto usual = usual_names_.find(name.substr(0, name.find(':')));  // without a port
+  return usual == usual_names_.end() ? std::nullopt : std::optional(usual->second);
+}
+
+// An accusation or a declaration is about the incarnation that the node believes in.
+void Announcements::TakeOfSwim(const Speaker& speaker, const Statement& statement, Emit emit) {
+  Life& life = nodes_[speaker.node];
+  const core::NodeId member = statement.other;
+  const core::LocalTime at =
+      statement.at_ms ? core::LocalTime{std::chrono::milliseconds(*statement.at_ms)} : speaker.clock;
+  const core::Incarnation believed{life.view.contains(member) ? life.view[member].first : 0};
+  if (statement.kind == FactKind::kIncarnation) {
+    if (std::exchange(life.incarnation, statement.incarnation) != statement.incarnation)
+      emit(facts::IncarnationTaken{{statement.incarnation}});
+  } else if (statement.kind == FactKind::kMember) {
+    if (core::Number(member) == speaker.node && statement.status != facts::MemberStatus::kLeft) return;
+    const std::pair belief(statement.incarnation, statement.status);
+    if (std::exchange(life.view[member], belief) != belief)
+      emit(facts::MemberSeen{member, {statement.incarnation}, statement.status, at});
+  } else if (statement.kind == FactKind::kAccuse) {
+    emit(facts::MemberAccused{member, believed});
+  } else if (statement.kind == FactKind::kDeclare) {
+    emit(facts::MemberDeclaredDead{member, believed, at});
+  } else {
+    emit(facts::MemberAnswered{member});
+  }
+}
+
+bool Announcements::HasSpoken(std::uint32_t node) const {
+  return nodes_[node].has_spoken && !replicas_.IsRecovering(node);
+}
+
+std::string Announcements::Shortfall(const std::vector<std::uint32_t>& healed,
+                                     std::optional<core::TrueTime> written_since) const {
+  if (has_stopped()) return contradiction_;
+  for (const std::uint32_t node : healed) {
+    if (HasSpoken(node)) continue;
+    return core::Texts(
+        core::NodeId{node}, nodes_[node].has_spoken ? " has not said `recovered`" : " has announced no fact",
+        " since its start at ", nodes_[node].began, "; see its adapter, or the patterns of facts.logged");
+  }
+  for (const sim::programs::FactForm& form : sim::programs::kFactForms) {
+    const FactKind kind = *sim::programs::FactNamed(form.name);
+    if (!plan_.all.Has(kind) || !announcements::IsCertain(kind, plan_.nodes)) continue;
+    const auto last = last_of_kind_.find(kind);
+    const std::string name(form.name);
+    if (last == last_of_kind_.end()) return "no node has announced `" + name + "`, although the scenario lists it";
+    const bool follows_writes = kind >= FactKind::kAppend && kind <= FactKind::kMatch;
+    if (follows_writes && written_since && last->second < *written_since) {
+      return core::Texts("no node has announced `", name, "` since ", last->second,
+                         ", although later writes succeeded; the adapter has stopped");
+    }
+  }
+  return "";
+}
+
+}  // namespace tools::programs

@@ -1,0 +1,68 @@
+// Announcements: all that the nodes of a program state about their protocol in one run.
+//
+// It finds the nodes behind the program's own names, and turns each statement into facts. After a contradiction no
+// further statement counts, since the invariants would judge a cluster that never existed.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "sim/programs/machine.h"
+#include "tools/programs/facts/replicas.h"
+
+namespace tools::programs {
+
+class Announcements {
+ public:
+  struct Speaker {
+    std::uint32_t node = 0;
+    core::TrueTime now{};
+    core::LocalTime clock{};  // the node's monotonic clock
+  };
+
+  Announcements(const sim::programs::FactsPlan& plan, sim::programs::Ip first_ip);
+
+  void OnStart(std::uint32_t node, core::TrueTime now, Emit emit);
+  void Take(const Speaker& speaker, Statement statement, std::string_view line, Emit emit);
+  // A fault has destroyed data that the node had synced. Consensus assumes that this never happens.
+  void OnDiskBetrayed(const std::string& why);
+
+  // Why no statement counts any more, although the adapter has made no mistake. Empty: they count.
+  [[nodiscard]] const std::string& suspended() const { return suspended_; }
+  [[nodiscard]] bool has_stopped() const { return !suspended_.empty() || !contradiction_.empty(); }
+  // Whether the node's process has announced a fact, and ended its recovery.
+  [[nodiscard]] bool HasSpoken(std::uint32_t node) const;
+  [[nodiscard]] core::TrueTime LastHeardOf(std::uint32_t node) const { return nodes_[node].heard; }
+  // Whether the node's process knows of this member.
+  [[nodiscard]] bool Knows(std::uint32_t node, core::NodeId member) const { return nodes_[node].view.contains(member); }
+  // Why the facts cannot show that a rule holds. Empty: they can. `healed` are the nodes that must have spoken. With
+  // `written_since`, a client's write after that time has succeeded.
+  [[nodiscard]] std::string Shortfall(const std::vector<std::uint32_t>& healed,
+                                      std::optional<core::TrueTime> written_since) const;
+
+ private:
+  struct Life {
+    core::TrueTime began{}, heard{};
+    bool has_spoken = false;
+    std::optional<std::uint64_t> incarnation{};
+    std::map<core::NodeId, std::pair<std::uint64_t, facts::MemberStatus>> view{};
+  };
+
+  void Name(std::uint32_t node, const std::string& name);
+  [[nodiscard]] std::optional<core::NodeId> NodeNamed(const std::string& name) const;
+  void TakeOfSwim(const Speaker& speaker, const Statement& statement, Emit emit);
+
+  const sim::programs::FactsPlan& plan_;
+  Replicas replicas_;
+  std::vector<Life> nodes_;
+  std::map<std::string, core::NodeId> ids_, usual_names_;
+  std::map<FactKind, core::TrueTime> last_of_kind_;
+  std::string contradiction_, suspended_;
+};
+
+}  // namespace tools::programs

@@ -1,0 +1,166 @@
+#include "tools/programs/facts/fact_rules.h"
+
+#include <algorithm>
+#include <span>
+#include <variant>
+
+#include "protocols/core/text.h"
+
+namespace tools::programs {
+namespace fact_rules {
+namespace {
+
+// Of the invariants that need memberships, only this one checks anything while the members stay the same.
+constexpr std::string_view kOfVotes = "elected-by-majority";
+
+bool JudgesAnnouncements(const invariants::Monitor& monitor) {
+  const auto& announced = invariants::internal::kTagsOf<AnnouncedFact>;
+  return std::ranges::any_of(monitor.Facts(),
+                             [&](invariants::FactTag tag) { return std::ranges::count(announced, tag) > 0; });
+}
+
+core::Membership MembershipOf(const sim::programs::FactsPlan& plan) {
+  const std::uint64_t voters = core::Membership::Of(plan.nodes, plan.nodes).old_voters << plan.first;
+  return {voters, voters};
+}
+
+}  // namespace
+}  // namespace fact_rules
+
+void SelectFactRules(Setup& setup) {
+  using enum FactKind;
+  const sim::programs::FactKinds& kinds = setup.plan.programs->facts->all;
+  if (kinds.Has(kTerm)) setup.Announces<facts::EpochEntered>();
+  if (kinds.Has(kVote)) setup.Announces<facts::VoteCast>();
+  if (kinds.Has(kLeader)) setup.Announces<facts::LeaderElected>();
+  if (kinds.Has(kAppend)) {
+    setup.Announces<facts::EntryAppended, facts::LogTruncated, facts::LogRecovered, facts::SnapshotTaken,
+                    facts::SnapshotRestored>();
+  }
+  if (kinds.Has(kCommit)) setup.Announces<facts::Committed>();
+  if (kinds.Has(kApply)) setup.Announces<facts::Committed, facts::EntryApplied>();
+  if (kinds.Has(kMatch)) setup.Announces<facts::MatchAdvanced>();
+  if (kinds.Has(kMember)) setup.Announces<facts::ViewRecovered, facts::IncarnationTaken, facts::MemberSeen>();
+  if (kinds.Has(kDeclare)) setup.Announces<facts::MemberAccused, facts::MemberDeclaredDead>();
+  if (kinds.Has(kAnswered)) setup.Announces<facts::MemberAnswered>();
+}
+
+FactRules::FactRules(const Setup& setup, const Announcements& announcements, invariants::Panel<Node>& panel)
+    : setup_(setup),
+      plan_(*setup.plan.programs->facts),
+      announcements_(announcements),
+      panel_(panel),
+      members_(plan_.first + plan_.nodes) {
+  // It reports only at the end, so an observer can bring it its facts. Logged votes are too incomplete for it.
+  if (plan_.written.Has(FactKind::kVote) && plan_.written.Has(FactKind::kLeader)) {
+    panel.seats().push_back({std::string(fact_rules::kOfVotes), invariants::Find(fact_rules::kOfVotes)->make()});
+    panel.AddObserver(*panel.seats().back().monitor);
+  }
+  for (const auto& seat : panel.seats()) {
+    if (fact_rules::JudgesAnnouncements(*seat.monitor))
+      rules_.push_back({seat.name, seat.monitor.get(), invariants::HasTraits(seat.name, invariants::kOfHealedCore)});
+  }
+  for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node)
+    panel.OnFact(core::NodeId{node}, facts::MembershipAdopted{{}, fact_rules::MembershipOf(plan_)});
+}
+
+template <class F>
+void FactRules::Tell(core::NodeId node, const F& fact, bool only_of_healed_core) {
+  for (const Rule& rule : rules_) {
+    const invariants::Monitor::Handler handler = rule.monitor->HandlerOf(invariants::TagOf<F>());
+    if (handler != nullptr && (rule.is_of_healed_core || !only_of_healed_core))
+      handler(*rule.monitor, node, &fact, panel_.logs(), panel_.now());
+  }
+}
+
+void FactRules::OnFact(core::NodeId node, const Fact& fact) {
+  if (!plan_.Covers(core::Number(node))) return;
+  Member& member = members_[core::Number(node)];
+  if (std::holds_alternative<facts::LibraryStarted>(fact)) OnStart(node);
+  if (const auto* restored = std::get_if<facts::SnapshotRestored>(&fact)) member.applied = restored->index.value;
+  if (const auto* applied = std::get_if<facts::EntryApplied>(&fact)) {
+    member.applied = applied->index.value;
+    if (member.applied > furthest_ && std::exchange(awaits_new_entry_, false)) BeginClosing();
+    furthest_ = std::max(furthest_, member.applied);
+  }
+}
+
+// The engine sees no crash if an operation restarts the process. A member of SWIM need not keep its incarnation on
+// disk, since it refutes what others remember of it.
+void FactRules::OnStart(core::NodeId node) {
+  if (!std::exchange(members_[core::Number(node)], {.has_started = true}).has_started) return;
+  Tell(node, facts::Crashed{});
+  if (plan_.all.Has(FactKind::kMember)) Tell(node, facts::DiskReplaced{});
+}
+
+void FactRules::OnEngineFact(core::NodeId node, const facts::Engine& fact) {
+  const bool is_member = plan_.Covers(core::Number(node));
+  if (is_member && std::holds_alternative<facts::Crashed>(fact)) members_[core::Number(node)].applied = 0;
+  if (is_member && std::holds_alternative<facts::InCore>(fact)) {
+    healed_.push_back(core::Number(node));
+    healed_at_ = panel_.now();
+    awaits_new_entry_ = true;
+    BeginClosing();
+  }
+  if (std::holds_alternative<facts::Closing>(fact)) BeginClosing();
+}
+
+// For a log, it begins with the healing, and again with the first new entry. SWIM waits for the engine's.
+void FactRules::BeginClosing() {
+  if (!plan_.all.Has(FactKind::kApply) || plan_.all.Has(FactKind::kMember)) return;
+  for (const std::uint32_t node : healed_) owed_ = std::max(owed_, members_[node].applied);
+  Tell(facts::kNobody, facts::Closing{}, true);
+}
+
+bool FactRules::Waits() const {
+  if (announcements_.has_stopped()) return false;
+  return plan_.all.Has(FactKind::kMember) || std::ranges::any_of(healed_, [&](std::uint32_t node) {
+           return Lags(node) || !announcements_.HasSpoken(node);
+         });
+}
+
+std::string FactRules::Shortfall() const {
+  const bool has_written = std::ranges::any_of(setup_.evidence.Evidence(), [](const sim::programs::Evidence& one) {
+    return one.kind == sim::programs::Evidence::Kind::kAfterHealing && one.subject == kWriteOperation && one.shown > 0;
+  });
+  std::string why = announcements_.Shortfall(healed_, has_written ? std::optional(healed_at_) : std::nullopt);
+  if (!why.empty() || announcements_.has_stopped()) return why;
+  const bool probes = plan_.all.Has(FactKind::kAnswered) && healed_.size() > 1;
+  for (const std::uint32_t node : healed_) {
+    if ((!probes && !Lags(node)) || announcements_.LastHeardOf(node) >= healed_at_) continue;
+    return core::Texts(core::NodeId{node}, " has announced nothing since ", announcements_.LastHeardOf(node),
+                       ": either its adapter has stopped, or the node is stuck");
+  }
+  return "";
+}
+
+void FactRules::AtEnd() {
+  const std::string shortfall = Shortfall();
+  for (const Rule& rule : rules_) {
+    if (rule.is_of_healed_core && announcements_.has_stopped()) rule.monitor->excuse = "its facts have stopped";
+    if (!shortfall.empty()) rule.monitor->excuse = rule.monitor->undecided = shortfall;
+  }
+  if (!plan_.all.Has(FactKind::kMember)) return;
+  // The invariants assume that a node begins with a list of all members. One that never heard of a member that stays
+  // down has nothing to detect.
+  for (const std::uint32_t node : healed_) {
+    for (std::uint32_t other = 0; other < plan_.nodes; ++other) {
+      if (announcements_.Knows(node, core::NodeId{other}) || other == node) continue;
+      Tell(core::NodeId{node}, facts::MemberSeen{core::NodeId{other}, {}, facts::MemberStatus::kDead}, true);
+    }
+  }
+}
+
+// After a betrayal by a disk, the rules keep only what they had found until then.
+void FactRules::Finish(sim::Report& report) const {
+  std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
+  if (announcements_.suspended().empty()) return;
+  report.notes.push_back({"cluster.programs", "facts were judged only until " + announcements_.suspended()});
+  std::erase_if(report.monitors, [&](const sim::MonitorReport& monitor) {
+    const auto rule = std::ranges::find(rules_, monitor.name, &Rule::name);
+    return rule != rules_.end() && monitor.outcome != sim::Outcome::kViolated &&
+           (rule->is_of_healed_core || monitor.judged == 0);
+  });
+}
+
+}  // namespace tools::programs
