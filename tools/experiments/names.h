@@ -31,6 +31,7 @@ std::string SentenceOf(const sim::Violation& violation);
 // The facts of Multi-Paxos give a ballot as one number, "t7". With three nodes, its messages and fields say "b2.n1".
 class BallotNames {
  public:
+  BallotNames() = default;  // for a protocol without ballots
   explicit BallotNames(const Experiment& experiment);
   [[nodiscard]] bool are_used() const { return nodes_ > 0; }
   // "ballot b2.n1". In any other protocol, "term 7".
@@ -39,7 +40,7 @@ class BallotNames {
   [[nodiscard]] std::string In(std::string_view text) const;
 
  private:
-  std::uint32_t nodes_;
+  std::uint32_t nodes_ = 0;
 };
 
 struct SpanLabel {

@@ -14,6 +14,7 @@
 #include "protocols/core/facts/zab_facts.h"
 #include "tools/binding/observer.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/announced_lines.h"
 #include "tools/explaining/collector_steps.h"
 #include "tools/explaining/protocol_story.h"
 
@@ -324,6 +325,23 @@ absl::StatusOr<sim::Report> NoteFacts(ObservedRun run, const Experiment& experim
       observer({&noter});
   return run(&observer);
 }
+
+Line LineOfFact(Lane lane, const programs::Fact& fact) {
+  return std::visit(
+      [lane]<class F>(const F& one) {
+        if constexpr (core::AlternativeOf<F, fact_lines::Worded>) {
+          Line line = fact_lines::Say({core::NodeId{lane}, BallotNames()}, one);
+          line.type = core::TypeName<F>();
+          return line;
+        } else {
+          return Line{};
+        }
+      },
+      fact);
+}
+
+Topic TopicOf(core::Index index) { return fact_lines::About(index); }
+Topic TopicOf(core::Epoch epoch) { return fact_lines::About(epoch); }
 
 bool IsNoted(std::string_view type) { return std::ranges::count(core::kTypeNames<fact_lines::Worded>, type) > 0; }
 

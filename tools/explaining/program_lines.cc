@@ -1,12 +1,15 @@
 // Turns the timeline of programs into a story's lines. Timers, deliveries and the engine's own bookkeeping give none.
 #include <algorithm>
 #include <any>
+#include <memory>
 #include <set>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "invariants/invariant.h"
 #include "sim/programs/report.h"
+#include "tools/explaining/announced_lines.h"
 #include "tools/explaining/line_reader.h"
 #include "tools/explaining/wire_story.h"
 #include "tools/programs/messages.h"
@@ -59,6 +62,8 @@ class ProgramReader : LineReader {
       if (!node.name.starts_with('c') && !has_name) story().programs.push_back(node.program);
       if (!node.name.starts_with('c')) stop_signals_.push_back(node.stop_signal);
     }
+    if (const auto* invariant = report.violation ? invariants::Find(report.violation->monitor) : nullptr)
+      violated_ = invariant->make();
     if (report.programs->traces) urls_ = report.programs->traces->urls;
     story().client_machines = report.programs->client_machines;
     story().nodes = timeline().nodes - story().client_machines;
@@ -168,9 +173,24 @@ class ProgramReader : LineReader {
       if (IsAwaited(call->request)) open_[LaneOf(call->request)]->result = core::Text(call->result);
     } else if (std::holds_alternative<facts::LibraryStarted>(fact)) {
       if (lane < story().nodes) AddStartOrStop(lane, {.kind = Kind::kStart, .text = "starts", .plural = "start"});
+    } else if (fact.index() >= std::variant_size_v<programs::ObservedFact>) {
+      ReadAnnounced(lane, fact);
     } else if (!IsToldOtherwise(fact)) {
       Add(Kind::kOther, {lane}, "announces " + text);
     }
+  }
+
+  void ReadAnnounced(Lane lane, const programs::Fact& fact) {
+    Line worded = LineOfFact(lane, fact);
+    if (const auto* taken = std::get_if<facts::IncarnationTaken>(&fact))
+      worded = {.kind = Kind::kFact, .text = absl::StrCat("takes incarnation ", taken->incarnation.value)};
+    if (worded.text.empty()) return;
+    Line& line = Add(worded.kind, {lane}, std::move(worded.text));
+    line.detail = worded.detail;
+    line.type = worded.type;
+    line.topics = std::move(worded.topics);
+    const invariants::FactTag tag = invariants::internal::kTagsOf<programs::Fact>[fact.index()];
+    line.is_heard = violated_ && violated_->HandlerOf(tag) != nullptr;
   }
 
   // --- processes ---
@@ -293,7 +313,8 @@ class ProgramReader : LineReader {
     }
   }
 
-  std::vector<std::string> stop_signals_;  // by member
+  std::vector<std::string> stop_signals_;          // by member
+  std::unique_ptr<invariants::Monitor> violated_;  // only to ask what it hears
   std::vector<Line> notes_;
   std::vector<std::string> urls_;
   std::size_t note_ = 0, packet_ = 0;  // the first that are unread

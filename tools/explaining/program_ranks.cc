@@ -1,8 +1,12 @@
 // The rules that rank the lines of programs. None of them knows a particular server.
 #include <algorithm>
+#include <map>
 #include <set>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/numbers.h"
+#include "absl/strings/str_split.h"
+#include "tools/explaining/announced_lines.h"
 #include "tools/explaining/ranking.h"
 #include "tools/programs/log_lines.h"
 
@@ -15,6 +19,9 @@ using programs::IsIndented;
 
 constexpr Scores kProof{100, 4};        // the requests that show the violation
 constexpr Scores kLastEvent{100, 25};   // a failure or an announcement at the violation
+constexpr Scores kEntries{99, 3};       // facts about the entries that the violation names
+constexpr Scores kHeard{93, 6};         // each node's last facts that the violated invariant listens to
+constexpr Scores kTerms{90, 5};         // facts about the terms that the violation names
 constexpr Scores kFaults{96, 12};       // and the ends of processes
 constexpr Scores kStalls{97, 2};        // that remain after shrinking
 constexpr Scores kLostProof{94, 16};    // lost writes during the proof, with their unfinished syncs
@@ -45,12 +52,25 @@ bool IsLegible(std::string_view data) {
   return 4 * static_cast<std::size_t>(std::ranges::count(data, '.')) < data.size();
 }
 
+// The topics of the entries or terms in a violation's sentence: "n1 has the entry i17 of t3".
+template <class Number>
+std::set<Topic> TopicsIn(std::string_view sentence, char prefix) {
+  std::set<Topic> topics;
+  for (const absl::string_view word : absl::StrSplit(std::string(sentence), absl::ByAnyChar(" ,;"))) {
+    std::uint64_t number = 0;
+    if (word.size() > 1 && word.front() == prefix && absl::SimpleAtoi(word.substr(1), &number))
+      topics.insert(TopicOf(Number{number}));
+  }
+  return topics;
+}
+
 class ProgramRanker : Ranking {
  public:
   explicit ProgramRanker(Story& told) : Ranking(told), violation_(told.violation) {}
 
   void RankAll() {
     FindFailure();
+    RankAnnouncements();
     RankRequests();
     RankFaults();
     Ranking::Award(Latest([](const Line& line) { return line.detail == Detail::kStall; }), kStalls);
@@ -81,7 +101,30 @@ class ProgramRanker : Ranking {
   void RankRequests() {
     proof_ = FindProof();
     Award(proof_, kProof);
-    if (proof_.empty() && !failed_) RankService();
+    if (proof_.empty() && !failed_ && !is_of_facts_) RankService();
+  }
+
+  void RankAnnouncements() {
+    std::map<std::pair<Lane, std::string_view>, int> turns;
+    Places heard = Latest([&](const Line& line) {
+      return line.is_heard && turns[{line.lanes.front(), line.type}]++ < 2;
+    });
+    is_of_facts_ = !heard.empty();
+    if (!is_of_facts_) return;
+    const auto about = [&](const std::set<Topic>& topics) {
+      std::set<std::pair<Lane, std::string_view>> said;
+      Places places = Latest([&](const Line& line) {
+        return !line.topics.empty() && topics.contains(line.topics.front()) &&
+               said.emplace(line.lanes.front(), line.text).second;
+      });
+      Prefer(places, [](const Line& line) { return line.is_heard; });
+      return places;
+    };
+    const Places entries = about(TopicsIn<core::Index>(violation_, 'i'));
+    Award(entries, kEntries);
+    Award(about(TopicsIn<core::Epoch>(violation_, 't')), kTerms);
+    Prefer(heard, [&](const Line& line) { return Has(violation_, story().NameOf(line.lanes.front())); });
+    Award(heard, entries.empty() ? kHeard : kNews);
   }
 
   void RankService() {
@@ -229,7 +272,7 @@ class ProgramRanker : Ranking {
   }
 
   void RankViolation() {
-    if (violation_.empty()) return;
+    if (violation_.empty() || is_of_facts_) return;
     const Places last = Latest([&](const Line& line) {
       return line.event == lines()[end() - 1].event && (line.kind == Kind::kStop || line.kind == Kind::kOther);
     });
@@ -310,6 +353,7 @@ class ProgramRanker : Ranking {
   Places proof_;  // requests, the latest first
   Places alarms_;
   std::optional<Lane> failed_;
+  bool is_of_facts_ = false;  // the violated invariant judges what the programs announce
 };
 
 }  // namespace
