@@ -9,6 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
+#include "scenarios/format/program_facts.h"
 #include "scenarios/format/program_set_up.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/swarm/swarm_fault_parts.h"
@@ -37,11 +38,15 @@ struct ProgramChances {
   // These are drawn for each operation that a program declares.
   std::uint32_t omits_operation = 30;
   std::uint32_t operates_all_nodes = 40;  // otherwise the operation targets one node of the program
+  std::uint32_t operates_leader = 70;     // in a run with repeats
   // These are drawn for a run with failovers.
   std::uint32_t fault_before_failover = 50;
   std::uint32_t clock_step_of_deposed = 35;
   std::uint32_t fault_after_election = 50;
   std::uint32_t last_crash_after_failovers = 30;
+  // These are drawn for a run with repeats.
+  std::uint32_t laggard_in_repeats = 50;
+  std::uint32_t nuisance_in_repeats = 30;
   // This is drawn for a run with handovers.
   std::uint32_t nuisance_in_handovers = 30;
   // These are drawn for a run with traces.
@@ -127,6 +132,13 @@ constexpr std::array kAfterElection{
     ProgramFault{"pause", 1, "LeaderElected", "trigger|follower"},
     ProgramFault{"crash", 3, "LeaderElected", "trigger|follower|all", "keeps", kAnyKeeps},
 };
+
+// Each of these deposes a leader that keeps its memory, and comes back while it still believes that it leads.
+constexpr std::array kRepeated{
+    ProgramFault{"pause", 3, "", "leader"},
+    ProgramFault{"partition", 2, "", "leader", "direction", "both|both|in|out"},
+};
+constexpr ProgramFault kLaggard{"partition", 1, "", "follower|minority"};
 
 constexpr std::array kBackendOutages{
     ProgramFault{"crash", 3, "", "backend"},
@@ -264,7 +276,8 @@ class ProgramStorm {
   }
 
   [[nodiscard]] bool KnowsLeader() const {
-    return std::ranges::any_of(scenario_.cluster().programs(),
+    return AnnouncesFact(scenario_.cluster(), "leader") ||
+           std::ranges::any_of(scenario_.cluster().programs(),
                                [](const auto& program) { return program.roles().leader_size() > 0; });
   }
 
@@ -351,7 +364,7 @@ void DrawFaultsOfFirstStart(core::Chooser& chooser, core::Duration storm, Scenar
     faults.Add(kAttacks, {storm / 2000, storm / 6});
 }
 
-void DrawOperations(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+void DrawOperations(core::Chooser& chooser, core::Duration storm, bool repeats, Scenario& scenario) {
   if (std::ranges::count(scenario.swarm().without(), "operation") > 0) return;
   std::uint32_t first = 0;
   for (const auto& program : scenario.cluster().programs()) {
@@ -367,6 +380,12 @@ void DrawOperations(core::Chooser& chooser, core::Duration storm, Scenario& scen
       fault.set_every(RangeText(every / 2, every * 3 / 2));
       fault.set_lasts(RangeText(lasts / 2, lasts));
       fault.add_targets(draw.Chance(kProgramChances.operates_all_nodes) ? NameOfProgram(program) : one);
+      if (repeats && !operation.stops() && operation.set().empty() && operation.end().empty()) {
+        const core::Duration often = draw.Length(storm / 60, storm / 20);
+        fault.set_every(RangeText(often / 2, often * 3 / 2));
+        fault.set_lasts(core::FormatDuration(often / 2));
+        if (draw.Chance(kProgramChances.operates_leader) && one == "any") fault.set_targets(0, "leader");
+      }
       fault.add_params()->set_key("name");
       fault.mutable_params(0)->set_value(operation.name());
     }
@@ -387,6 +406,19 @@ void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scena
   if (draw.Chance(kProgramChances.fault_after_election))
     faults.AddToRounds(kAfterElection, round, lead, {lead / 4, 4 * lead});
   if (draw.Chance(kProgramChances.last_crash_after_failovers)) faults.AddLastCrash();
+}
+
+// A race between the threads of a deposed leader is lost nearly always, so it needs many tries. The servers' timeouts
+// are unknown, so the lengths vary widely.
+void DrawRepeats(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+  Stream draw(chooser, "repeats");
+  const core::Duration length = draw.Length(storm / 25, storm / 5);
+  ProgramStorm faults(chooser, storm, scenario);
+  faults.AddRecurring(1, kRepeated, {length / 3, length}, {length, length});
+  if (draw.Chance(kProgramChances.laggard_in_repeats))
+    faults.AddRecurring(1, {&kLaggard, 1}, {storm / 12, storm / 5}, {storm / 8, storm / 3});
+  if (draw.Chance(kProgramChances.nuisance_in_repeats))
+    faults.AddRecurring(1, kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
 }
 
 // A pace that is too slow only wastes cheap idle time. One that is too fast lets no leader finish its election.

@@ -24,6 +24,9 @@ void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scena
 // Instead: a chain of handovers (sim/handovers.h).
 void DrawHandovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
+// Instead: one short fault that deposes the leader again and again.
+void DrawRepeats(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+
 // Instead, for programs that make their own spans.
 void DrawServiceFaults(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
@@ -33,7 +36,7 @@ void DrawBackendOutages(core::Chooser& chooser, core::Duration storm, Scenario& 
 // Adds faults at the first actions of the programs, for `run.first_start`.
 void DrawFaultsOfFirstStart(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
-// Adds most of the `operations` that the programs declare.
-void DrawOperations(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+// Adds most of the `operations` that the programs declare. With `repeats`, those that stop no node are frequent.
+void DrawOperations(core::Chooser& chooser, core::Duration storm, bool repeats, Scenario& scenario);
 
 }  // namespace scenarios

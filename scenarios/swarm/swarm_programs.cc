@@ -4,7 +4,10 @@
 #include <array>
 #include <chrono>
 #include <string>
+#include <utility>
+#include <vector>
 
+#include "scenarios/format/program_facts.h"
 #include "scenarios/format/program_set_up.h"
 #include "scenarios/format/program_traces.h"
 #include "scenarios/format/programs.h"
@@ -44,6 +47,15 @@ void DrawMembers(core::Chooser& chooser, faultline::scenarios::Cluster& cluster)
       program.set_nodes(Stream(chooser, "size of " + NameOfProgram(program)).OneOf(kSizesOfPrograms));
     DrawVariables(chooser, program);
   }
+}
+
+// A server with a fast disk is done with one message before the next arrives, so its other threads can overtake it.
+void DrawFastDisksAndSlowLinks(Stream draw, faultline::scenarios::Cluster& cluster) {
+  const core::Duration delay = draw.Length(10ms, 100ms);
+  const core::Duration sync = draw.Length(100us, 1ms);
+  if (!cluster.has_network() && !cluster.has_clients()) cluster.mutable_clients()->set_latency("100us..3ms");
+  if (cluster.network().latency().empty()) cluster.mutable_network()->set_latency(RangeText(delay * 2 / 5, delay));
+  if (cluster.disk().sync_latency().empty()) cluster.mutable_disk()->set_sync_latency(RangeText(sync / 2, sync));
 }
 
 void DrawProgramHardware(Stream draw, faultline::scenarios::Cluster& cluster) {
@@ -122,6 +134,27 @@ void DrawLoadOfFailovers(Stream draw, faultline::scenarios::Workload& load) {
   if (load.think().empty()) load.set_think(RangeText(1ms, 2 * draw.Length(30ms, 100ms) * load.clients()));
 }
 
+// A leader must have requests waiting when it is deposed. Clients that give up soon bring them to its successor too.
+void DrawLoadOfRepeats(Stream draw, faultline::scenarios::Workload& load) {
+  if (load.clients() == 0) load.set_clients(draw.OneOf(std::array{4U, 6U}));
+  if (load.timeout().empty()) load.set_timeout(draw.OneOf(std::array{"500ms", "1s"}));
+  if (load.think().empty()) load.set_think(RangeText(1ms, draw.Length(20ms, 200ms)));
+}
+
+// A frequent violation would end most runs before a rarer one. So some runs go on until one drawn invariant fails, and
+// report another only if it never does.
+void DrawAwaitedInvariant(Stream draw, Scenario& scenario) {
+  constexpr std::array kByFact{std::pair("vote", "vote-once"),         std::pair("append", "log-matching"),
+                               std::pair("commit", "commit-monotone"), std::pair("apply", "state-machine-safety"),
+                               std::pair("match", "match-monotone"),   std::pair("member", "swim-view-monotone")};
+  std::vector<const char*> names;
+  for (const auto& [fact, invariant] : kByFact) {
+    if (AnnouncesFact(scenario.cluster(), fact)) names.push_back(invariant);
+  }
+  if (names.empty() || !scenario.run().until().empty() || !scenario.expect().violates().empty()) return;
+  if (draw.Chance(60)) scenario.mutable_run()->set_until(draw.OneOf(names));
+}
+
 // With a light load, the moments of elections and recoveries are a larger share of a run's work.
 void DrawLoadOfHandovers(Stream draw, faultline::scenarios::Workload& load) {
   const auto clients = static_cast<std::uint32_t>(1 + draw(3));
@@ -158,6 +191,10 @@ Pattern DrawPattern(core::Chooser& chooser, Scenario& scenario) {
     return {DrawServiceFaults, {10s, 16s}};
   }
   if (MembersOf(scenario.cluster()) >= 3 && scenario.workload().has_client() && AllowsFixedTimes(scenario)) {
+    if (AnnouncesFact(scenario.cluster(), "leader") && Stream(chooser, "has repeats").Chance(45)) {
+      DrawLoadOfRepeats(Stream(chooser, "load of repeats"), *scenario.mutable_workload());
+      return {DrawRepeats, {10s, 16s}};
+    }
     if (AllowsHandovers(scenario) && Stream(chooser, "handovers").Chance(35)) {
       DrawLoadOfHandovers(Stream(chooser, "load of handovers"), *scenario.mutable_workload());
       return {DrawHandovers, {20s, 32s}};
@@ -192,6 +229,12 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
     return scenario;
   }
   DrawMembers(chooser, cluster);
+  if (AnnouncesFact(cluster, "leader") && Stream(chooser, "has fast disks").Chance(55))
+    DrawFastDisksAndSlowLinks(Stream(chooser, "fast disks"), cluster);
+  DrawAwaitedInvariant(Stream(chooser, "awaited invariant"), scenario);
+  // Only a member that stays down shows whether a failure detector is complete.
+  if (AnnouncesFact(cluster, "member") && scenario.run().core().empty() && Stream(chooser, "core").Chance(40))
+    scenario.mutable_run()->set_core("quorum");
   DrawProgramHardware(Stream(chooser, "hardware"), cluster);
   DrawThreads(Stream(chooser, "threads"), *cluster.mutable_threads());
   DrawLongStalls(Stream(chooser, "rare stalls"), *cluster.mutable_threads());
@@ -209,7 +252,7 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
     DrawFaultsOfFirstStart(chooser, storm, scenario);
   } else {
     pattern.draw_faults(chooser, storm, scenario);
-    DrawOperations(chooser, storm, scenario);
+    DrawOperations(chooser, storm, pattern.draw_faults == DrawRepeats, scenario);
   }
   if (scenario.has_traces() && !HasServices(scenario)) DrawBackendOutages(chooser, storm, scenario);
   if (scenario.has_traces() || HasServices(scenario)) DrawSkew(Stream(chooser, "skew"), scenario);
