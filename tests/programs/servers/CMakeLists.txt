@@ -14,6 +14,10 @@ function(faultline_server_scripts)
   endforeach()
 endfunction()
 faultline_server_scripts(crashes junit_runners maelstrom pcap workloads)
+foreach(example hashicorp-raft memberlist pysyncobj)
+  add_test(NAME server.${example} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/libraries.sh ${FAULTLINE_PROGRAM} ${example})
+  set_tests_properties(server.${example} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+endforeach()
 add_test(NAME server.postgres_errors COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/postgres_errors.py)
 
 add_test(NAME server.http_clients COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/http_clients.py ${FAULTLINE_PROGRAM}
