@@ -42,11 +42,13 @@ CapturePattern::CapturePattern(std::string_view pattern) {
       pieces_.push_back({Piece::Kind::kCapture});
     } else if (pattern.front() == '*') {
       pieces_.push_back({Piece::Kind::kStar});
+    } else if (pattern.front() == '?') {
+      pieces_.push_back({Piece::Kind::kAnyLetter});
     } else {
       if (pieces_.empty() || pieces_.back().kind != Piece::Kind::kText) pieces_.push_back({Piece::Kind::kText});
       pieces_.back().text += pattern.front();
     }
-    plain_ += name.empty() ? pattern.front() : '*';
+    plain_ += pieces_.back().kind == Piece::Kind::kText ? pattern.front() : '*';
     pattern.remove_prefix(name.empty() ? 1 : name.size() + 2);
   }
 }
@@ -68,6 +70,8 @@ std::optional<std::vector<std::string_view>> CapturePattern::Match(std::string_v
 std::optional<std::string_view> CapturePattern::MatchHere(std::size_t piece, std::string_view line,
                                                           std::vector<std::string_view>& texts) const {
   if (piece == pieces_.size() || pieces_[piece].kind == Piece::Kind::kStar) return line;
+  if (pieces_[piece].kind == Piece::Kind::kAnyLetter)
+    return line.empty() ? std::nullopt : MatchHere(piece + 1, line.substr(1), texts);
   if (const std::string& text = pieces_[piece].text; !text.empty())
     return line.starts_with(text) ? MatchHere(piece + 1, line.substr(text.size()), texts) : std::nullopt;
   const Capture::Form form = captures_[texts.size()].form;

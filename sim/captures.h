@@ -1,7 +1,8 @@
 // CapturePattern: a pattern (pattern.h) that also takes words and numbers out of a line.
 //
-// "voted for {for} * term {term}" finds "8e9e" and "7" in "12:00 voted for 8e9e [index 3] at term 7". A capture takes
-// as much as it can, so "zxid 0x{term:hex}00000000" finds "10" in "zxid 0x1000000000".
+// "voted for {for} * term {term}" finds "8e9e" and "7" in "12:00 voted for 8e9e [index 3] at term 7". `?` is any one
+// character, and a capture takes as much as it can. So "0x{term:hex}???????? " finds "10" in "zxid 0x1000000007 is
+// new".
 #pragma once
 
 #include <cstdint>
@@ -33,7 +34,7 @@ class CapturePattern {
 
  private:
   struct Piece {
-    enum class Kind : std::uint8_t { kText, kStar, kCapture };
+    enum class Kind : std::uint8_t { kText, kStar, kAnyLetter, kCapture };
     Kind kind{};
     std::string text{};
   };
@@ -44,7 +45,7 @@ class CapturePattern {
 
   std::vector<Piece> pieces_;
   std::vector<Capture> captures_;
-  std::string plain_;  // with a star for each capture
+  std::string plain_;  // with a star for all but the text
 };
 
 }  // namespace sim

@@ -17,29 +17,30 @@ using programs::Alarm;
 using programs::AlarmOf;
 using programs::IsIndented;
 
-constexpr Scores kProof{100, 4};        // the requests that show the violation
-constexpr Scores kLastEvent{100, 25};   // a failure or an announcement at the violation
-constexpr Scores kEntries{99, 3};       // facts about the entries that the violation names
-constexpr Scores kHeard{93, 6};         // each node's last facts that the violated invariant listens to
-constexpr Scores kTerms{90, 5};         // facts about the terms that the violation names
-constexpr Scores kFaults{96, 12};       // and the ends of processes
-constexpr Scores kStalls{97, 2};        // that remain after shrinking
-constexpr Scores kLostProof{94, 16};    // lost writes during the proof, with their unfinished syncs
-constexpr Scores kLosses{92, 16};       // in power failures
-constexpr Scores kLastWords{95, 55};    // of a process that fails
-constexpr Scores kLostWrites{86, 20};   // other lost writes
-constexpr Scores kFailedSyncs{84, 30};  // or lying ones
-constexpr Scores kAlarms{82, 14};       // new log lines with alarming words
-constexpr Scores kLeaders{80, 14};      // elected or deposed
-constexpr Scores kService{78, 20};      // without a proof: the last success, and the errors after it
-constexpr Scores kNamed{74, 15};        // lines with an identifier that the violation names
-constexpr Scores kDiscarded{64, 20};    // later operations on the files of the proof or of a loss
-constexpr Scores kStorage{58, 9};       // writes and syncs during the proof
-constexpr Scores kLostData{56, 30};     // packets lost during the proof
-constexpr Scores kNews{50, 9};          // other new log lines
-constexpr Scores kBeforeStop{48, 16};   // a node's last file operation
-constexpr Scores kExchange{40, 10};     // the data of the proof
-constexpr Scores kBrokenLinks{30, 15};  // refused and reset connections
+constexpr Scores kProof{100, 4};          // the requests that show the violation
+constexpr Scores kLastEvent{100, 25};     // a failure or an announcement at the violation
+constexpr Scores kEntries{99, 3};         // facts about the entries that the violation names
+constexpr Scores kHeard{93, 6};           // each node's last facts that the violated invariant listens to
+constexpr Scores kTerms{90, 5};           // facts about the terms that the violation names
+constexpr Scores kEarlierEntries{85, 6};  // just before the named ones, where two logs may have parted
+constexpr Scores kFaults{96, 12};         // and the ends of processes
+constexpr Scores kStalls{97, 2};          // that remain after shrinking
+constexpr Scores kLostProof{94, 16};      // lost writes during the proof, with their unfinished syncs
+constexpr Scores kLosses{92, 16};         // in power failures
+constexpr Scores kLastWords{95, 55};      // of a process that fails
+constexpr Scores kLostWrites{86, 20};     // other lost writes
+constexpr Scores kFailedSyncs{84, 30};    // or lying ones
+constexpr Scores kAlarms{82, 14};         // new log lines with alarming words
+constexpr Scores kLeaders{80, 14};        // elected or deposed
+constexpr Scores kService{78, 20};        // without a proof: the last success, and the errors after it
+constexpr Scores kNamed{74, 15};          // lines with an identifier that the violation names
+constexpr Scores kDiscarded{64, 20};      // later operations on the files of the proof or of a loss
+constexpr Scores kStorage{58, 9};         // writes and syncs during the proof
+constexpr Scores kLostData{56, 30};       // packets lost during the proof
+constexpr Scores kNews{50, 9};            // other new log lines
+constexpr Scores kBeforeStop{48, 16};     // a node's last file operation
+constexpr Scores kExchange{40, 10};       // the data of the proof
+constexpr Scores kBrokenLinks{30, 15};    // refused and reset connections
 
 bool Has(std::string_view text, std::string_view part) { return text.find(part) != std::string_view::npos; }
 bool IsStorage(const Line& line) { return !line.file.empty() && line.kind != Kind::kLoss; }
@@ -52,16 +53,15 @@ bool IsLegible(std::string_view data) {
   return 4 * static_cast<std::size_t>(std::ranges::count(data, '.')) < data.size();
 }
 
-// The topics of the entries or terms in a violation's sentence: "n1 has the entry i17 of t3".
-template <class Number>
-std::set<Topic> TopicsIn(std::string_view sentence, char prefix) {
-  std::set<Topic> topics;
-  for (const absl::string_view word : absl::StrSplit(std::string(sentence), absl::ByAnyChar(" ,;"))) {
-    std::uint64_t number = 0;
-    if (word.size() > 1 && word.front() == prefix && absl::SimpleAtoi(word.substr(1), &number))
-      topics.insert(TopicOf(Number{number}));
+// The numbers after this noun in a violation's sentence: "n1 has the entry 17 of term 3".
+std::vector<std::uint64_t> NumbersAfter(std::string_view noun, std::string_view sentence) {
+  const std::vector<std::string> words = absl::StrSplit(std::string(sentence), absl::ByAnyChar(" ,;"));
+  std::vector<std::uint64_t> numbers;
+  for (std::size_t i = 1; i < words.size(); ++i) {
+    if (std::uint64_t number = 0; words[i - 1] == noun && absl::SimpleAtoi(words[i], &number))
+      numbers.push_back(number);
   }
-  return topics;
+  return numbers;
 }
 
 class ProgramRanker : Ranking {
@@ -79,7 +79,7 @@ class ProgramRanker : Ranking {
     RankLostWrites();
     RankStorage();
     RankRoles();
-    RankTraffic();
+    if (!is_of_facts_) RankTraffic();
     RankViolation();
     CountAbove(kExchange.first);
   }
@@ -120,9 +120,16 @@ class ProgramRanker : Ranking {
       Prefer(places, [](const Line& line) { return line.is_heard; });
       return places;
     };
-    const Places entries = about(TopicsIn<core::Index>(violation_, 'i'));
+    std::set<Topic> named, before, terms;
+    for (const std::uint64_t index : NumbersAfter("entry", violation_)) {
+      named.insert(TopicOf(core::Index{index}));
+      before.insert(TopicOf(core::Index{index - 1}));
+    }
+    for (const std::uint64_t term : NumbersAfter("term", violation_)) terms.insert(TopicOf(core::Epoch{term}));
+    const Places entries = about(named);
     Award(entries, kEntries);
-    Award(about(TopicsIn<core::Epoch>(violation_, 't')), kTerms);
+    Award(about(before), kEarlierEntries);
+    Award(about(terms), kTerms);
     Prefer(heard, [&](const Line& line) { return Has(violation_, story().NameOf(line.lanes.front())); });
     Award(heard, entries.empty() ? kHeard : kNews);
   }

@@ -182,7 +182,7 @@ void CompleteSetup(Setup& setup) {
 // The reports of the nodes and invariants count these facts.
 void DropCountedFacts(sim::Report& report) {
   for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed", "MessagesCounted",
-                             "SpreadMeasured", "SuccessesCounted", "SnapshotTaken", "ViewRecovered"})
+                             "SpreadMeasured", "SuccessesCounted", "ViewRecovered"})
     std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
 }
 

@@ -8,7 +8,9 @@ import zlib
 from typing import Any
 
 from pysyncobj import SyncObj
+from pysyncobj.transport import TCPTransport
 
+Fact = dict[str, Any]
 LEADER = 2
 FACTS = open(os.environ.get("ANTITHESIS_SDK_LOCAL_OUTPUT", os.devnull), "ab", buffering=0)
 
@@ -16,73 +18,88 @@ FACTS = open(os.environ.get("ANTITHESIS_SDK_LOCAL_OUTPUT", os.devnull), "ab", bu
 class Told:
     """What this process has announced. It is no field of the object, since a snapshot would contain that."""
 
-    state: list[dict[str, Any]] = []
+    facts: dict[tuple[str, str], Fact] = {}
     entries: dict[int, tuple[bytes, int, int]] = {}
-    applied = 0
+    applied = 1  # the first entry is never applied
     has_recovered = False
 
 
-def announce(facts: list[dict[str, Any]]) -> None:
+def announce(*facts: Fact) -> None:
     if facts:
         FACTS.write("".join(json.dumps(fact) + "\n" for fact in facts).encode())
+
+
+def announce_state(**fact: Any) -> None:
+    key = fact["fact"], fact.get("follower", "")
+    if Told.facts.get(key) != fact:
+        Told.facts[key] = fact
+        announce(fact)
 
 
 class Watched(SyncObj):
     def field(self, name: str) -> Any:
         return getattr(self, "_SyncObj__" + name)
 
-    def log_changes(self) -> list[dict[str, Any]]:
+    def announce_log(self) -> None:
         """Compares from the end, back to the first entry that is as it was told."""
         log, changed = self.field("raftLog"), []
         for place in reversed(range(len(log))):
             if Told.entries.get(log[place][1]) == log[place]:
                 break
             changed.append(log[place])
+            Told.entries[log[place][1]] = log[place]
+        announce(*({"fact": "append", "index": index, "term": term, "digest": zlib.crc32(command), "hidden": index == 1}
+                   for command, index, term in reversed(changed)))
         end = log[-1][1] + 1
-        cut = [{"fact": "truncate", "from": end}] if end in Told.entries else []
+        if end in Told.entries:
+            announce({"fact": "truncate", "from": end})
         while Told.entries.pop(end, None):
             end += 1
-        Told.entries.update((entry[1], entry) for entry in changed)
-        return [{"fact": "append", "index": index, "term": term, "digest": zlib.crc32(command), "hidden": index == 1}
-                for command, index, term in reversed(changed)] + cut
 
-    def announce_changes(self) -> None:
-        term, vote = self.field("raftCurrentTerm"), self.field("votedForNodeId")
-        before = [{"fact": "term", "term": term}] + ([{"fact": "vote", "term": term, "for": vote}] if vote else [])
-        after = [{"fact": "commit", "index": self.field("raftCommitIndex")}]
-        if self.field("raftState") == LEADER:
-            after[:0] = [{"fact": "leader", "term": term}]
-            after += [{"fact": "match", "follower": node.id, "index": index, "next": self.field("raftNextIndex")[node]}
-                      for node, index in self.field("raftMatchIndex").items()]
-        told, Told.state = Told.state, before + after
-        changes = [fact for fact in before if fact not in told] + self.log_changes()
+    def announce_promises(self) -> None:
+        """All that a message may rely on."""
+        term = self.field("raftCurrentTerm")
+        announce_state(fact="term", term=term)
+        if self.field("votedForNodeId"):
+            announce_state(fact="vote", term=term, **{"for": self.field("votedForNodeId")})
+        self.announce_log()
         if not Told.has_recovered:
             Told.has_recovered = True
-            changes.append({"fact": "recovered"})
-        changes += [fact for fact in after if fact not in told]
-        applied, Told.applied = max(Told.applied, 1), self.field("raftLastApplied")
-        announce(changes + [{"fact": "apply", "index": index} for index in range(applied + 1, Told.applied + 1)])
+            announce({"fact": "recovered"})
+        if self.field("raftState") == LEADER:
+            announce_state(fact="leader", term=term)
+
+    def announce_step(self) -> None:
+        self.announce_promises()
+        announce_state(fact="commit", index=self.field("raftCommitIndex"))
+        for node, index in self.field("raftMatchIndex").items() if self.field("raftState") == LEADER else ():
+            announce_state(fact="match", follower=node.id, index=index, next=self.field("raftNextIndex")[node])
+        first, Told.applied = Told.applied + 1, self.field("raftLastApplied")
+        announce(*({"fact": "apply", "index": index} for index in range(first, Told.applied + 1)))
 
     def _SyncObj__loadDumpFile(self, clearJournal: bool) -> None:
         super()._SyncObj__loadDumpFile(clearJournal)
-        _, index, term = self.field("raftLog")[1]  # a log that begins at a snapshot has its last two entries
-        Told.applied = index
-        Told.entries = {entry[1]: entry for entry in self.field("raftLog")[:2]}
-        announce([{"fact": "term", "term": self.field("raftCurrentTerm")},
-                  {"fact": "snapshot", "index": index, "term": term}, {"fact": "truncate", "from": index + 1}]
-                 [:3 if Told.has_recovered else 2])
+        Told.applied = self.field("raftLastApplied")
+        if Told.applied > 1:  # the log now begins with the snapshot's last two entries
+            announce_state(fact="term", term=self.field("raftCurrentTerm"))
+            announce({"fact": "snapshot", "index": Told.applied, "term": self.field("raftLog")[1][2]})
+            Told.entries = {entry[1]: entry for entry in self.field("raftLog")[:2]}
+            if clearJournal:
+                announce({"fact": "truncate", "from": Told.applied + 1})
 
     def _SyncObj__applyLogEntries(self) -> bool:
         """Each tick comes here, after an election's timeout and a leader's commits."""
         result: bool = super()._SyncObj__applyLogEntries()
         if not self.field("needLoadDumpFile"):
-            self.announce_changes()
+            self.announce_step()
         return result
 
-    def _SyncObj__sendAppendEntries(self) -> None:
-        self.announce_changes()
-        super()._SyncObj__sendAppendEntries()
-
-    def _SyncObj__onMessageReceived(self, node: Any, message: dict[str, Any]) -> None:
+    def _SyncObj__onMessageReceived(self, node: Any, message: Fact) -> None:
         super()._SyncObj__onMessageReceived(node, message)
-        self.announce_changes()
+        self.announce_step()
+
+
+class WatchedTransport(TCPTransport):
+    def send(self, node: Any, message: Fact) -> Any:
+        self._syncObj.announce_promises()
+        return super().send(node, message)

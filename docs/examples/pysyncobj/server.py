@@ -6,7 +6,7 @@
 import socketserver
 import sys
 
-from facts import Watched
+from facts import Watched, WatchedTransport
 from pysyncobj import SyncObjConf, SyncObjException, replicated
 
 RAFT_PORT, CLIENT_PORT = 8300, 8400
@@ -16,14 +16,16 @@ class Store(Watched):
     def __init__(self, address: str, peers: list[str], entries: int) -> None:
         config = SyncObjConf(journalFile="journal", fullDumpFile="dump", logCompactionMinEntries=entries,
                              useFork=False, connectionRetryTime=0.5)
-        super().__init__(f"{address}:{RAFT_PORT}", [f"{peer}:{RAFT_PORT}" for peer in peers], config)
-        self.values: dict[str, str] = {}
+        super().__init__(f"{address}:{RAFT_PORT}", [f"{peer}:{RAFT_PORT}" for peer in peers], config,
+                         transportClass=WatchedTransport)
 
     @replicated
     def execute(self, words: list[str]) -> str:
+        # A snapshot has the fields that appear after __init__, which has already started the library's thread.
+        values: dict[str, str] = self.__dict__.setdefault("values", {})
         if words[0] == "read":
-            return self.values.get(words[1], "")
-        self.values[words[1]] = words[2]
+            return values.get(words[1], "")
+        values[words[1]] = words[2]
         return ""
 
 

@@ -85,7 +85,7 @@ TEST_F(Facts, ACorrectClusterHoldsUnderTheRulesOfRaft) {
 TEST_F(Facts, ADivergenceIsFoundAndItsStoryNamesTheEntries) {
   EXPECT_THAT(Run(1, {Leader("append index=2 term=1 digest=b"), Follower("$ sleep 1; append index=2 term=1 digest=c"),
                       Follower()}),
-              HasSubstr("n1 has the entry i2 of t1"));
+              HasSubstr("n1 has the entry 2 of term 1"));
   EXPECT_THAT(Exits(0, "replay s.seed --allow-programs"), HasSubstr("digest equal"));
   EXPECT_THAT(Exits(0, "explain s.seed --allow-programs"),
               AllOf(ContainsRegex("n0 +appends entry 2 of term 1"), ContainsRegex("n1 +appends entry 2 of term 1")));
@@ -95,15 +95,15 @@ TEST_F(Facts, EachKindOfFactReachesItsRule) {
   const auto violated = [&](const std::string& of_leader, const std::string& of_follower) {
     return Run(1, {Leader(of_leader), Follower(of_follower), Follower()});
   };
-  EXPECT_THAT(violated("", "term term=3; term term=2"), HasSubstr("n1 entered t2 after it had been in t3"));
-  EXPECT_THAT(violated("", "vote term=1 for=n2"), HasSubstr("n1 voted for n0 in t1 and then for n2"));
-  EXPECT_THAT(violated("", "leader term=1"), HasSubstr("n0 and n1 were both elected in t1"));
-  EXPECT_THAT(violated("", "leader term=2"), HasSubstr("n1 was elected in t2 with durable votes from at most"));
-  EXPECT_THAT(violated("", "truncate from=1"), HasSubstr("n1 cut its log at i1"));
+  EXPECT_THAT(violated("", "term term=3; term term=2"), HasSubstr("n1 entered term 2 after it had been in term 3"));
+  EXPECT_THAT(violated("", "vote term=1 for=n2"), HasSubstr("n1 voted for n0 in term 1 and then for n2"));
+  EXPECT_THAT(violated("", "leader term=1"), HasSubstr("n0 and n1 were both elected in term 1"));
+  EXPECT_THAT(violated("", "leader term=2"), HasSubstr("n1 was elected in term 2 with durable votes from at most"));
+  EXPECT_THAT(violated("", "truncate from=1"), HasSubstr("n1 cut its log at entry 1"));
   EXPECT_THAT(violated("append index=2 term=1 digest=b; apply index=2", ""), HasSubstr("on the disks of n0 only"));
   const std::string first = "recovered; vote term=1 for=n0; $ sleep 1; append index=1 term=1 digest=a;";
   const std::string leads = first + "leader term=1; $ sleep 1; match follower=n1 index=1; commit index=1;";
-  EXPECT_THAT(Run(1, {leads + "commit index=0", first}, kWithCommits), HasSubstr("n0 committed i0 after"));
+  EXPECT_THAT(Run(1, {leads + "commit index=0", first}, kWithCommits), HasSubstr("n0 committed entry 0 after"));
   EXPECT_THAT(Run(1, {leads + "match follower=n1 index=0", first}, kWithCommits), HasSubstr("lowers the match index"));
 }
 
@@ -114,7 +114,7 @@ TEST_F(Facts, OnlyAHiddenEntryMayBeSkipped) {
     return Run(code, {Leader(more), Follower(more), Follower(more)});
   };
   run(0, "true");
-  EXPECT_THAT(run(1, "false"), HasSubstr("applied i3 right after i1"));
+  EXPECT_THAT(run(1, "false"), HasSubstr("applied entry 3 right after entry 1"));
 }
 
 TEST_F(Facts, ARecoveryThatIsCutShortIsNeverTold) {
@@ -187,7 +187,7 @@ TEST_F(Facts, AnIdleAdapterPassesNoRule) {
 
 TEST_F(Facts, ANodeThatSpeaksAndNeverCatchesUpIsAViolation) {
   EXPECT_THAT(Run(1, {Leader(), Follower(), "recovered; $ sleep 9; term term=1"}),
-              HasSubstr("n2 has applied up to i0"));
+              HasSubstr("n2 has applied up to entry 0"));
 }
 
 TEST_F(Facts, AfterAWipeTheyAreNoLongerJudged) {
@@ -204,9 +204,9 @@ TEST_F(Facts, TheyAimFaults) {
 
 TEST_F(Facts, ALogLineGivesAFactThatACrashMayTakeBack) {
   const std::string patterns = R"(logged { fact: "term" pattern: "in term {term}" }
-                                  logged { fact: "leader" pattern: "leads * 0x{term:hex}00" })";
+                                  logged { fact: "leader" pattern: "leads * 0x{term:hex}0?" })";
   EXPECT_THAT(Run(1, {"$ echo leads from 0x1000", "$ echo leads as of 0x1000"}, patterns),
-              HasSubstr("both elected in t16"));
+              HasSubstr("both elected in term 16"));
   const std::string leads = "$ echo leads from 0x100";
   Run(0, {leads, Lives({"$ echo in term 5", "$ echo in term 3; $ echo in term 4"})}, patterns, kKillN1);
   Run(1, {leads, "$ echo in term 5; $ echo in term 4"}, patterns);

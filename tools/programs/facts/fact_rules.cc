@@ -154,6 +154,10 @@ void FactRules::AtEnd() {
 // After a betrayal by a disk, the rules keep only what they had found until then.
 void FactRules::Finish(sim::Report& report) const {
   std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
+  // A correct run may well have no snapshot or suspicion, and Shortfall has asked for the other facts.
+  std::erase_if(report.announced, [](const auto& fact) {
+    return fact.second == 0 && std::ranges::count(core::kTypeNames<AnnouncedFact>, fact.first) > 0;
+  });
   if (announcements_.suspended().empty()) return;
   report.notes.push_back({"cluster.programs", "facts were judged only until " + announcements_.suspended()});
   std::erase_if(report.monitors, [&](const sim::MonitorReport& monitor) {
