@@ -93,10 +93,15 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     std::erase_if(progress, [](std::string_view name) { return invariants::HasTraits(name, invariants::kOfLosses); });
     const bool has_clients = cluster_.setup.plan.workload.clients > 0;
     const std::string idle(cluster_.served ? cluster_.setup.evidence.NeverAcknowledged() : "operation");
-    // A cluster that has taken the first write, and then nothing at all, has failed on its load.
-    const bool has_broken = cluster_.has_first_write && !cluster_.served && EndsWhenStuck(cluster_.setup.plan);
+    // A cluster that has taken the first write, and serves nothing in the end, has failed on its load.
+    const bool has_broken = cluster_.has_first_write && EndsWhenStuck(cluster_.setup.plan) &&
+                            !cluster_.setup.evidence.WasServedAfterHealing();
+    // Without clients, the facts show whether the programs work.
+    std::vector<std::string_view> of_work = progress;
+    if (fact_rules_ && !has_clients)
+      std::erase_if(of_work, [&](std::string_view name) { return fact_rules_->Has(name); });
     if (!idle.empty() && !has_broken && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
-      Excuse(progress, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
+      Excuse(of_work, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
     for (const auto& computer : cluster_.computers) {
       if (const std::string work = computer->UnfinishedWork(); !work.empty())
         cluster_.setup.evidence.NoteUnfinished(cluster_.disabled = work);

@@ -101,7 +101,7 @@ TEST_F(Facts, EachKindOfFactReachesItsRule) {
   EXPECT_THAT(violated("", "leader term=2"), HasSubstr("n1 was elected in term 2 with durable votes from at most"));
   EXPECT_THAT(violated("", "truncate from=1"), HasSubstr("n1 cut its log at entry 1"));
   EXPECT_THAT(violated("append index=2 term=1 digest=b; apply index=2", ""), HasSubstr("on the disks of n0 only"));
-  const std::string first = "recovered; vote term=1 for=n0; $ sleep 1; append index=1 term=1 digest=a;";
+  const std::string first = "recovered; term term=1; vote term=1 for=n0; $ sleep 1; append index=1 term=1 digest=a;";
   const std::string leads = first + "leader term=1; $ sleep 1; match follower=n1 index=1; commit index=1;";
   EXPECT_THAT(Run(1, {leads + "commit index=0", first}, kWithCommits), HasSubstr("n0 committed entry 0 after"));
   EXPECT_THAT(Run(1, {leads + "match follower=n1 index=0", first}, kWithCommits), HasSubstr("lowers the match index"));
@@ -140,8 +140,19 @@ TEST_F(Facts, ASnapshotStandsForItsEntriesAlsoIfItEndsWithAHiddenOne) {
   Run(0, {Leader(more + last), Follower(more + last), "recovered; $ sleep 4; snapshot index=2 term=1;" + last});
 }
 
+TEST_F(Facts, ACommitIndexMayBeginBelowASnapshot) {
+  const std::string first = "recovered; term term=1; vote term=1 for=n0; $ sleep 1; append index=1 term=1 digest=a;";
+  const std::string second = "append index=2 term=1 digest=b;";
+  Run(0,
+      {first + "leader term=1;" + second + "$ sleep 1; match follower=n1 index=2; commit index=2",
+       Lives({first + second + "$ sleep 2; commit index=1",
+              "term term=1; snapshot index=2 term=1; recovered; commit index=1; commit index=2"})},
+      kWithCommits, kKillN1);
+}
+
 TEST_F(Facts, TheEntriesOfABootstrapNeedNoMajorityAndMayHaveTermZero) {
-  const std::string first = "append index=1 term=0 digest=z; recovered; apply index=1; vote term=1 for=n0; $ sleep 2;";
+  const std::string first =
+      "append index=1 term=0 digest=z; recovered; apply index=1; term term=1; vote term=1 for=n0; $ sleep 2;";
   const std::string second = "append index=2 term=1 digest=a; $ sleep 2; apply index=2";
   Run(0, {first + "leader term=1;" + second, "$ sleep 1;" + first + second, "$ sleep 1;" + first + second});
 }
@@ -224,7 +235,7 @@ TEST_F(Facts, TheRulesOfSwimJudgeBeliefs) {
   };
   const std::string suspects = "accuse member=n1; member member=n1 incarnation=1 status=suspect;";
   run(0, suspects + "$ sleep 1.5; declare member=n1;");
-  EXPECT_THAT(run(1, suspects + "$ sleep 0.5; declare member=n1;"), HasSubstr("the minimum is 1s"));
+  EXPECT_THAT(run(1, suspects + "$ sleep 0.5; declare member=n1;"), HasSubstr("the minimum is 1.000000s"));
   EXPECT_THAT(run(1, suspects + "member member=n1 incarnation=1 status=alive;"), HasSubstr("having known that"));
 }
 

@@ -112,6 +112,8 @@ void FactRules::BeginClosing() {
   Tell(facts::kNobody, facts::Closing{}, true);
 }
 
+bool FactRules::Has(std::string_view invariant) const { return std::ranges::count(rules_, invariant, &Rule::name) > 0; }
+
 bool FactRules::Waits() const {
   if (announcements_.has_stopped()) return false;
   return plan_.all.Has(FactKind::kMember) || std::ranges::any_of(healed_, [&](std::uint32_t node) {
@@ -123,8 +125,11 @@ std::string FactRules::Shortfall() const {
   const bool has_written = std::ranges::any_of(setup_.evidence.Evidence(), [](const sim::programs::Evidence& one) {
     return one.kind == sim::programs::Evidence::Kind::kAfterHealing && one.subject == kWriteOperation && one.shown > 0;
   });
-  std::string why = announcements_.Shortfall(healed_, has_written ? std::optional(healed_at_) : std::nullopt);
-  if (!why.empty() || announcements_.has_stopped()) return why;
+  return announcements_.Shortfall(healed_, has_written ? std::optional(healed_at_) : std::nullopt);
+}
+
+std::string FactRules::SilentLaggard() const {
+  if (announcements_.has_stopped()) return "";
   const bool probes = plan_.all.Has(FactKind::kAnswered) && healed_.size() > 1;
   for (const std::uint32_t node : healed_) {
     if ((!probes && !Lags(node)) || announcements_.LastHeardOf(node) >= healed_at_) continue;
@@ -135,9 +140,10 @@ std::string FactRules::Shortfall() const {
 }
 
 void FactRules::AtEnd() {
-  const std::string shortfall = Shortfall();
+  const std::string shortfall = Shortfall(), laggard = SilentLaggard();
   for (const Rule& rule : rules_) {
     if (rule.is_of_healed_core && announcements_.has_stopped()) rule.monitor->excuse = "its facts have stopped";
+    if (rule.is_of_healed_core && !laggard.empty()) rule.monitor->excuse = rule.monitor->undecided = laggard;
     if (!shortfall.empty()) rule.monitor->excuse = rule.monitor->undecided = shortfall;
   }
   if (!plan_.all.Has(FactKind::kMember)) return;

@@ -29,6 +29,7 @@ class FactRules {
   // Each of these two comes after the panel has had that fact.
   void OnFact(core::NodeId node, const Fact& fact);
   void OnEngineFact(core::NodeId node, const facts::Engine& fact);
+  [[nodiscard]] bool Has(std::string_view invariant) const;
   // Whether the run must go on, although its clients are served.
   [[nodiscard]] bool Waits() const;
   // Before the panel's own AtEnd.
@@ -52,6 +53,7 @@ class FactRules {
   void BeginClosing();
   [[nodiscard]] bool Lags(std::uint32_t node) const { return members_[node].applied < owed_; }
   [[nodiscard]] std::string Shortfall() const;
+  [[nodiscard]] std::string SilentLaggard() const;
 
   const Setup& setup_;
   const sim::programs::FactsPlan& plan_;

@@ -59,6 +59,10 @@ void Replicas::Take(std::uint32_t node, const Statement& statement, Emit emit) {
       Reach(replica, statement, emit);
       return Restore(replica, statement.index, *statement.term, emit);
     case FactKind::kCommit:
+      // A commit index may begin at 0 and grow, although a snapshot has more (Raft, Figure 2).
+      if (std::exchange(replica.life.stated_commit, statement.index) <= statement.index &&
+          statement.index < replica.base)
+        return;
       return Commit(replica, statement.index, replica.highest_term, emit);
     case FactKind::kApply:
       return Apply(replica, statement, emit);

@@ -58,7 +58,7 @@ class Replicas {
     std::optional<Recovery> recovery{};
     std::optional<std::uint64_t> term{}, led{};
     std::optional<Vote> vote{};
-    std::uint64_t committed = 0, applied = 0;
+    std::uint64_t committed = 0, stated_commit = 0, applied = 0;
     std::uint64_t earlier_term = 0;               // the highest of earlier lives
     std::optional<std::uint64_t> earlier_vote{};  // its term
     std::map<core::NodeId, std::tuple<std::uint64_t, std::uint64_t, std::uint64_t>> matches{};  // term, index, next
