@@ -34,7 +34,7 @@ MAY_NAME_INVARIANTS = {
     "tools/explaining/protocol_story.cc": "no single request proves a violation of availability",
     "tools/findings/stored_signature.cc": "stored crashes and assertions have signatures of their own",
     "tools/programs/collectors/pipeline.cc": "a known gap in span-integrity must not end the run",
-    "tools/programs/facts/fact_rules.cc": "only this invariant of memberships checks a fixed one",
+    "tools/programs/facts/fact_rules.cc": "one invariant checks a fixed membership, and a silent adapter breaks some",
     "tools/shrinking/shrinker.cc": "a limit on availability is meant for the scenario's own load",
     "tools/views/report_text.cc": "lost spans are shown beside completeness, even if that holds",
     "tools/views/span_report.h": "it defines kOfCompleteness",

@@ -196,6 +196,13 @@ TEST_F(Facts, AnIdleAdapterPassesNoRule) {
   EXPECT_THAT(Run(2, {Leader(), Follower(), "recovered"}), HasSubstr("n2 has announced nothing since"));
 }
 
+TEST_F(Facts, ASilentNodeIsNotTakenForOneWithAnEmptyLog) {
+  EXPECT_THAT(Run(2, {Leader(), "", "recovered"}), HasSubstr("the log of n1 is unknown"));
+  EXPECT_THAT(Run(2, {Leader("match follower=n2 index=1"), Follower(), ""}, kWithCommits),
+              HasSubstr("the log of n2 is unknown"));
+  EXPECT_THAT(Run(1, {Leader(), "recovered", "recovered"}), HasSubstr("its adapter is to blame"));
+}
+
 TEST_F(Facts, ANodeThatSpeaksAndNeverCatchesUpIsAViolation) {
   EXPECT_THAT(Run(1, {Leader(), Follower(), "recovered; $ sleep 9; term term=1"}),
               HasSubstr("n2 has applied up to entry 0"));

@@ -46,6 +46,10 @@ case $example in
   pysyncobj) # it saves no term, so a restart shows a bug
     needs /usr/lib/python3/dist-packages/pysyncobj
     expect 0 'log-matching.+holds match-soundness.+holds state-machine-safety.+holds'
+    # This adapter stops after the last fault, and before the last write.
+    sed -i 's/^    if facts:$/    if facts and __import__("time").monotonic() < 8.5:/' facts.py
+    expect 2 'the.adapter.has.stopped' --set 'run.duration=6s' --set 'workload.think=700ms'
+    cp "$root/docs/examples/$example/facts.py" .
     echo 'faults { kind: "crash" at: "4s" lasts: "1s" targets: "all" }' >>fixed.txtpb
     expect 1 'VIOLATED'
     ;;

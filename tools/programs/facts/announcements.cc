@@ -103,8 +103,16 @@ bool Announcements::HasSpoken(std::uint32_t node) const {
   return nodes_[node].has_spoken && !replicas_.IsRecovering(node);
 }
 
+std::optional<FactKind> Announcements::MissingSince(core::TrueTime time) const {
+  for (const FactKind kind : {FactKind::kAppend, FactKind::kCommit, FactKind::kApply, FactKind::kMatch}) {
+    const auto last = last_of_kind_.find(kind);
+    if (last != last_of_kind_.end() && last->second < time && announcements::IsCertain(kind, plan_.nodes)) return kind;
+  }
+  return std::nullopt;
+}
+
 std::string Announcements::Shortfall(const std::vector<std::uint32_t>& healed,
-                                     std::optional<core::TrueTime> written_since) const {
+                                     std::optional<core::TrueTime> last_write) const {
   if (has_stopped()) return contradiction_;
   for (const std::uint32_t node : healed) {
     if (HasSpoken(node)) continue;
@@ -115,16 +123,13 @@ std::string Announcements::Shortfall(const std::vector<std::uint32_t>& healed,
   for (const sim::programs::FactForm& form : sim::programs::kFactForms) {
     const FactKind kind = *sim::programs::FactNamed(form.name);
     if (!plan_.all.Has(kind) || !announcements::IsCertain(kind, plan_.nodes)) continue;
-    const auto last = last_of_kind_.find(kind);
-    const std::string name(form.name);
-    if (last == last_of_kind_.end()) return "no node has announced `" + name + "`, although the scenario lists it";
-    const bool follows_writes = kind >= FactKind::kAppend && kind <= FactKind::kMatch;
-    if (follows_writes && written_since && last->second < *written_since) {
-      return core::Texts("no node has announced `", name, "` since ", last->second,
-                         ", although later writes succeeded; the adapter has stopped");
-    }
+    if (!last_of_kind_.contains(kind))
+      return "no node has announced `" + std::string(form.name) + "`, although the scenario lists it";
   }
-  return "";
+  const std::optional<FactKind> missing = last_write ? MissingSince(*last_write) : std::nullopt;
+  if (!missing) return "";
+  return core::Texts("no node has announced `", std::string(FormOf(*missing).name), "` since ",
+                     last_of_kind_.at(*missing), ", although a later write succeeded; the adapter has stopped");
 }
 
 }  // namespace tools::programs

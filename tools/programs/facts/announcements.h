@@ -40,10 +40,12 @@ class Announcements {
   [[nodiscard]] core::TrueTime LastHeardOf(std::uint32_t node) const { return nodes_[node].heard; }
   // Whether the node's process knows of this member.
   [[nodiscard]] bool Knows(std::uint32_t node, core::NodeId member) const { return nodes_[node].view.contains(member); }
-  // Why the facts cannot show that a rule holds. Empty: they can. `healed` are the nodes that must have spoken. With
-  // `written_since`, a client's write after that time has succeeded.
+  // A listed fact that each write causes, and that no node has announced since this time. Unset: there is none.
+  [[nodiscard]] std::optional<FactKind> MissingSince(core::TrueTime time) const;
+  // Why the facts cannot show that a rule holds. Empty: they can. `healed` are the nodes that must have spoken.
+  // `last_write` is when a client sent the last write that succeeded.
   [[nodiscard]] std::string Shortfall(const std::vector<std::uint32_t>& healed,
-                                      std::optional<core::TrueTime> written_since) const;
+                                      std::optional<core::TrueTime> last_write) const;
 
  private:
   struct Life {

@@ -1,6 +1,7 @@
 #include "tools/programs/facts/fact_rules.h"
 
 #include <algorithm>
+#include <array>
 #include <span>
 #include <variant>
 
@@ -12,6 +13,9 @@ namespace {
 
 // Of the invariants that need memberships, only this one checks anything while the members stay the same.
 constexpr std::string_view kOfVotes = "elected-by-majority";
+
+// An adapter that falls silent on one node violates these, since that node then seems to lag.
+constexpr std::array<std::string_view, 3> kOfLaggards{"committed-by-majority", "core-convergence", "match-soundness"};
 
 bool JudgesAnnouncements(const invariants::Monitor& monitor) {
   const auto& announced = invariants::internal::kTagsOf<AnnouncedFact>;
@@ -103,12 +107,26 @@ void FactRules::OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     BeginClosing();
   }
   if (std::holds_alternative<facts::Closing>(fact)) BeginClosing();
+  if (!healed_.empty()) OnOperation(fact);
 }
 
-// For a log, it begins with the healing, and again with the first new entry. SWIM waits for the engine's.
+void FactRules::OnOperation(const facts::Engine& fact) {
+  if (const auto* invoked = std::get_if<facts::Invoked>(&fact)) {
+    open_writes_.erase(invoked->request.client);
+    if (invoked->function == facts::Operation::kWrite) open_writes_[invoked->request.client] = invoked->at;
+  }
+  const auto* const returned = std::get_if<facts::Returned>(&fact);
+  if (returned == nullptr || !open_writes_.contains(returned->request.client)) return;
+  last_write_ = std::max(last_write_.value_or(healed_at_), open_writes_[returned->request.client]);
+  BeginClosing();
+}
+
+// For a log, it begins with the healing, and again with the first new entry and each later write.
+// SWIM waits for the engine's.
 void FactRules::BeginClosing() {
   if (!plan_.all.Has(FactKind::kApply) || plan_.all.Has(FactKind::kMember)) return;
   for (const std::uint32_t node : healed_) owed_ = std::max(owed_, members_[node].applied);
+  owed_since_ = last_write_.value_or(healed_at_);
   Tell(facts::kNobody, facts::Closing{}, true);
 }
 
@@ -116,23 +134,16 @@ bool FactRules::Has(std::string_view invariant) const { return std::ranges::coun
 
 bool FactRules::Waits() const {
   if (announcements_.has_stopped()) return false;
-  return plan_.all.Has(FactKind::kMember) || std::ranges::any_of(healed_, [&](std::uint32_t node) {
-           return Lags(node) || !announcements_.HasSpoken(node);
-         });
-}
-
-std::string FactRules::Shortfall() const {
-  const bool has_written = std::ranges::any_of(setup_.evidence.Evidence(), [](const sim::programs::Evidence& one) {
-    return one.kind == sim::programs::Evidence::Kind::kAfterHealing && one.subject == kWriteOperation && one.shown > 0;
-  });
-  return announcements_.Shortfall(healed_, has_written ? std::optional(healed_at_) : std::nullopt);
+  return plan_.all.Has(FactKind::kMember) || (last_write_ && announcements_.MissingSince(*last_write_)) ||
+         std::ranges::any_of(healed_,
+                             [&](std::uint32_t node) { return Lags(node) || !announcements_.HasSpoken(node); });
 }
 
 std::string FactRules::SilentLaggard() const {
   if (announcements_.has_stopped()) return "";
   const bool probes = plan_.all.Has(FactKind::kAnswered) && healed_.size() > 1;
   for (const std::uint32_t node : healed_) {
-    if ((!probes && !Lags(node)) || announcements_.LastHeardOf(node) >= healed_at_) continue;
+    if ((!probes && !Lags(node)) || announcements_.LastHeardOf(node) >= std::max(healed_at_, owed_since_)) continue;
     return core::Texts(core::NodeId{node}, " has announced nothing since ", announcements_.LastHeardOf(node),
                        ": either its adapter has stopped, or the node is stuck");
   }
@@ -140,7 +151,7 @@ std::string FactRules::SilentLaggard() const {
 }
 
 void FactRules::AtEnd() {
-  const std::string shortfall = Shortfall(), laggard = SilentLaggard();
+  const std::string shortfall = announcements_.Shortfall(healed_, last_write_), laggard = SilentLaggard();
   for (const Rule& rule : rules_) {
     if (rule.is_of_healed_core && announcements_.has_stopped()) rule.monitor->excuse = "its facts have stopped";
     if (rule.is_of_healed_core && !laggard.empty()) rule.monitor->excuse = rule.monitor->undecided = laggard;
@@ -157,8 +168,17 @@ void FactRules::AtEnd() {
   }
 }
 
+std::string FactRules::LastFacts() const {
+  std::string text;
+  for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node)
+    text += core::Texts(text.empty() ? "" : ", ", core::NodeId{node}, " at ", announcements_.LastHeardOf(node));
+  return "the last facts came from " + text + "; if a node's log shows later work, its adapter is to blame";
+}
+
 // After a betrayal by a disk, the rules keep only what they had found until then.
 void FactRules::Finish(sim::Report& report) const {
+  if (report.violation && std::ranges::count(fact_rules::kOfLaggards, report.violation->monitor) > 0)
+    report.notes.push_back({"cluster.programs", LastFacts()});
   std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
   // A correct run may well have no snapshot or suspicion, and Shortfall has asked for the other facts.
   std::erase_if(report.announced, [](const auto& fact) {

@@ -6,6 +6,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -50,10 +51,11 @@ class FactRules {
   template <class F>
   void Tell(core::NodeId node, const F& fact, bool only_of_healed_core = false);
   void OnStart(core::NodeId node);
+  void OnOperation(const facts::Engine& fact);
   void BeginClosing();
   [[nodiscard]] bool Lags(std::uint32_t node) const { return members_[node].applied < owed_; }
-  [[nodiscard]] std::string Shortfall() const;
   [[nodiscard]] std::string SilentLaggard() const;
+  [[nodiscard]] std::string LastFacts() const;
 
   const Setup& setup_;
   const sim::programs::FactsPlan& plan_;
@@ -63,8 +65,11 @@ class FactRules {
   std::vector<Member> members_;
   std::vector<std::uint32_t> healed_;
   core::TrueTime healed_at_{};
-  std::uint64_t furthest_ = 0;  // the highest entry that was ever applied
-  std::uint64_t owed_ = 0;      // each healed node must apply this entry
+  core::TrueTime owed_since_{};
+  std::map<core::ClientId, core::TrueTime> open_writes_;  // when each was sent
+  std::optional<core::TrueTime> last_write_;              // that was sent after healing, and succeeded
+  std::uint64_t furthest_ = 0;                            // the highest entry that was ever applied
+  std::uint64_t owed_ = 0;                                // each healed node must apply this entry
   bool awaits_new_entry_ = false;
 };
 

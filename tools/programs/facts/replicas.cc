@@ -4,6 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
+#include "protocols/core/quorum.h"
 
 namespace tools::programs {
 namespace replicas {
@@ -20,6 +21,10 @@ void RequireEntry(std::uint64_t index, std::uint64_t last) {
   if (index <= last) return;
   throw Contradiction{absl::StrCat("its log ends at entry ", last,
                                    "; announce `append` or `snapshot` before any other use of an entry")};
+}
+
+Contradiction UnknownLogOf(std::uint32_t node) {
+  return {absl::StrCat("the log of n", node, " is unknown, since that node has never said `recovered`")};
 }
 
 void RequireNoGap(std::uint64_t index, std::uint64_t last) {
@@ -109,6 +114,7 @@ void Replicas::EndRecovery(Replica& replica, Emit emit) {
     log.push_back(disk.entries[log.size() - disk.before_entries]);
   replica.log = std::move(log);
   replica.base = disk.snapshot;
+  replica.is_known = true;
   Enter(replica, disk.term, false, emit);
   if (disk.vote) CastVote(replica, *disk.vote, true, emit);
   TellWholeLog(replica, emit);
@@ -211,12 +217,25 @@ void Replicas::Commit(Replica& replica, std::uint64_t index, std::uint64_t term,
   replicas::RequireEntry(index, replica.log.size());
   if (!has_elected_ || std::exchange(replica.life.committed, index) == index) return;
   if (index > 0) term = std::max(term, replica.log[index - 1].term);
+  if (index > committed_.size()) RequireKnownHolders(index, replica.log[index - 1].term);
   while (committed_.size() < index) {
     committed_.push_back(replica.log[committed_.size()]);
     commit_terms_.push_back(term);
   }
   // A node that keeps its commit index on disk may announce it before it has learnt that term again.
   emit(facts::Committed{{index}, {index > 0 ? std::max(term, commit_terms_[index - 1]) : term}});
+}
+
+// An entry that seems to lack its majority may be on a node that has told nothing.
+void Replicas::RequireKnownHolders(std::uint64_t index, std::uint64_t term) const {
+  std::uint32_t holders = 0, unknown = 0, last_unknown = 0;
+  for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node) {
+    holders += replicas::Holds(replicas_[node].log, index, term) ? 1 : 0;
+    unknown += replicas_[node].is_known ? 0 : 1;
+    if (!replicas_[node].is_known) last_unknown = node;
+  }
+  const std::uint32_t majority = core::Majority(plan_.nodes);
+  if (holders < majority && holders + unknown >= majority) throw replicas::UnknownLogOf(last_unknown);
 }
 
 void Replicas::Apply(Replica& replica, const Statement& statement, Emit emit) {
@@ -238,6 +257,8 @@ void Replicas::Apply(Replica& replica, const Statement& statement, Emit emit) {
 // Only a leader has match indices. A library may keep them after it has stepped down.
 void Replicas::Match(Replica& replica, const Statement& statement, Emit emit) {
   if (!replica.life.led || replica.life.led != replica.life.term) return;
+  const std::uint32_t follower = core::Number(statement.other);
+  if (statement.index > 0 && !replicas_[follower].is_known) throw replicas::UnknownLogOf(follower);
   const std::uint64_t term = *replica.life.term, next = statement.next.value_or(statement.index + 1);
   const std::tuple match(term, statement.index, next);
   if (std::exchange(replica.life.matches[statement.other], match) != match)

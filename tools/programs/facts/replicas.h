@@ -68,6 +68,7 @@ class Replicas {
     std::uint64_t base = 0;  // a snapshot covers the log up to here
     std::uint64_t highest_term = 0;
     std::optional<std::uint64_t> last_vote{};  // its term
+    bool is_known = false;                     // it has recovered at least once
     Life life{};
   };
 
@@ -86,7 +87,8 @@ class Replicas {
   void TellWholeLog(const Replica& replica, Emit emit) const;
   void Commit(Replica& replica, std::uint64_t index, std::uint64_t term, Emit emit);
   void Apply(Replica& replica, const Statement& statement, Emit emit);
-  static void Match(Replica& replica, const Statement& statement, Emit emit);
+  void RequireKnownHolders(std::uint64_t index, std::uint64_t term) const;
+  void Match(Replica& replica, const Statement& statement, Emit emit);
 
   const sim::programs::FactsPlan& plan_;
   std::vector<Replica> replicas_;
