@@ -235,7 +235,7 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
 }
 
 std::vector<Offer> SeekMeant(const Message& message, const std::string& block, std::string_view name,
-                           const std::vector<std::string>& names) {
+                             const std::vector<std::string>& names) {
   constexpr std::size_t kMostOffered = 3;
   const std::string nearest(core::Nearest(name, names));
   const bool is_field =

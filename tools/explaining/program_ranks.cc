@@ -360,7 +360,7 @@ class ProgramRanker : Ranking {
   Places proof_;  // requests, the latest first
   Places alarms_;
   std::optional<Lane> failed_;
-  bool is_of_facts_ = false;  // the violated invariant judges what the programs announce
+  bool is_of_facts_ = false;  // the violated invariant judges the programs' announcements
 };
 
 }  // namespace

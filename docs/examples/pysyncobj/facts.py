@@ -2,6 +2,9 @@
 
 faultline ignores a fact that repeats the state, so the adapter remembers only enough to save time.
 """
+# The library has no types.
+# mypy: disable-error-code="import, misc"
+
 import json
 import os
 import zlib

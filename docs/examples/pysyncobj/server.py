@@ -3,6 +3,9 @@
 
     server.py ADDRESS PEER,PEER ENTRIES_BETWEEN_SNAPSHOTS
 """
+# The library has no types.
+# mypy: disable-error-code="import, misc"
+
 import socketserver
 import sys
 

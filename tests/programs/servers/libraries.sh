@@ -33,7 +33,7 @@ expect() {
 
 set -f
 cp -R "$root/docs/examples/$example/." .
-"$program" list client.py >client.py
+cp "$root/scenarios/programs/client.py" .
 grep -v '^swarm' scenario.txtpb >fixed.txtpb
 echo 'run { duration: "8s" }' >>fixed.txtpb
 case $example in
@@ -47,7 +47,7 @@ case $example in
     needs /usr/lib/python3/dist-packages/pysyncobj
     expect 0 'log-matching.+holds match-soundness.+holds state-machine-safety.+holds'
     # This adapter stops after the last fault, and before the last write.
-    sed -i 's/^    if facts:$/    if facts and __import__("time").monotonic() < 8.5:/' facts.py
+    sed -i 's/^    if facts:$/    if facts and __import__("time").time() % 3600 < 9:/' facts.py
     expect 2 'the.adapter.has.stopped' --set 'run.duration=6s' --set 'workload.think=700ms'
     cp "$root/docs/examples/$example/facts.py" .
     echo 'faults { kind: "crash" at: "4s" lasts: "1s" targets: "all" }' >>fixed.txtpb

@@ -90,7 +90,7 @@ void FactRules::OnFact(core::NodeId node, const Fact& fact) {
 }
 
 // The engine sees no crash if an operation restarts the process. A member of SWIM need not keep its incarnation on
-// disk, since it refutes what others remember of it.
+// disk, since it refutes any claim about an earlier one.
 void FactRules::OnStart(core::NodeId node) {
   if (!std::exchange(members_[core::Number(node)], {.has_started = true}).has_started) return;
   Tell(node, facts::Crashed{});
@@ -175,7 +175,7 @@ std::string FactRules::LastFacts() const {
   return "the last facts came from " + text + "; if a node's log shows later work, its adapter is to blame";
 }
 
-// After a betrayal by a disk, the rules keep only what they had found until then.
+// After a betrayal by a disk, the rules keep only their earlier results.
 void FactRules::Finish(sim::Report& report) const {
   if (report.violation && std::ranges::count(fact_rules::kOfLaggards, report.violation->monitor) > 0)
     report.notes.push_back({"cluster.programs", LastFacts()});

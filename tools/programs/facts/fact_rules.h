@@ -1,4 +1,4 @@
-// FactRules: the invariants that judge a program's announcements, and what they need besides those.
+// FactRules: the invariants that judge a program's announcements, and the other facts that they need.
 //
 // Our own protocols have a disk that the engine knows, and their runs have a closing phase. A run of programs ends as
 // soon as its clients are served. So this class tells these invariants, and no others, when a process has ended and

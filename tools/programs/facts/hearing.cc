@@ -30,6 +30,7 @@ void Computer::Hear(absl::StatusOr<Statement> statement, std::string_view line) 
                       Excerpt(line, kLongestRemark);
     return;
   }
+  cluster_.has_written = true;
   cluster_.announcements->Take({node_, now(), clock_.Local(now())}, *std::move(statement), line, [&](Fact fact) {
     TakeRoleOf(fact, line);
     Announce(std::move(fact));

@@ -6,7 +6,7 @@
 // * A snapshot stands for the entries up to its index, which some other log has.
 // * An entry that replaces another one truncates the log, and a statement that repeats the state says nothing.
 // * A hidden entry is applied just before the next entry that the state machine sees.
-// * Without `commit`, a node has committed what it applies.
+// * Without `commit`, each applied entry counts as committed.
 //
 // For example, after `append 1`, `append 2 hidden`, `append 3` and `apply 1`, the statement `apply 3` gives
 // Committed{3}, EntryApplied{2} and EntryApplied{3}.
@@ -46,7 +46,7 @@ class Replicas {
   using Log = std::vector<Entry>;  // entry i is at i - 1
   using Vote = std::pair<std::uint64_t, core::NodeId>;
 
-  // What a process has said about its disk so far.
+  // The disk, as far as its process has described it.
   struct Recovery {
     std::uint64_t term = 0;
     std::optional<Vote> vote{};
