@@ -70,10 +70,14 @@ void ReadLogged(const std::string& field, const Program::Logged& from, FieldRead
 
 // Adds the facts that come with others, and checks that none lacks one that it needs.
 void Complete(const std::string& field, FieldReader& reader, FactsPlan& plan) {
-  const auto has = [&plan](std::string_view name) { return plan.all.Has(*sim::programs::FactNamed(name)); };
+  const auto has = [&plan](std::string_view name) {
+    const std::optional<FactKind> kind = sim::programs::FactNamed(name);
+    return kind && plan.all.Has(*kind);
+  };
   bool has_rules = false;
-  for (const FactForm& form : sim::programs::kFactForms) {
-    const FactKind kind = *sim::programs::FactNamed(form.name);
+  for (std::size_t place = 0; place < sim::programs::kFactForms.size(); ++place) {
+    const auto kind = static_cast<FactKind>(place);
+    const FactForm& form = FormOf(kind);
     if (kind == FactKind::kId || (!form.comes_with.empty() && has(form.comes_with))) plan.written.Add(kind);
     if (!plan.all.Has(kind)) continue;
     has_rules = has_rules || kind != FactKind::kId;

@@ -10,6 +10,10 @@ add_link_options(-no-pie)
 set_source_files_properties(${PROJECT_SOURCE_DIR}/protocols/coordination/service.cc TARGET_DIRECTORY faultline_protocols
   PROPERTIES HEADER_FILE_ONLY ON)
 
+# Each unknown field is compared with all known ones. Unoptimised, the tests that mutate scenarios would take minutes.
+set_source_files_properties(${PROJECT_SOURCE_DIR}/scenarios/format/field_guide.cc
+  ${PROJECT_SOURCE_DIR}/scenarios/format/meaning.cc TARGET_DIRECTORY faultline_scenarios PROPERTIES COMPILE_OPTIONS -O2)
+
 add_library(raft_binding OBJECT ${PROJECT_BINARY_DIR}/bindings/raft.cc ${PROJECT_SOURCE_DIR}/tools/binding/plain/plain_backend.cc)
 target_link_libraries(raft_binding PRIVATE faultline_tools)
 

@@ -18,9 +18,9 @@ constexpr std::string_view kOfVotes = "elected-by-majority";
 constexpr std::array<std::string_view, 3> kOfLaggards{"committed-by-majority", "core-convergence", "match-soundness"};
 
 bool JudgesAnnouncements(const invariants::Monitor& monitor) {
-  const auto& announced = invariants::internal::kTagsOf<AnnouncedFact>;
-  return std::ranges::any_of(monitor.Facts(),
-                             [&](invariants::FactTag tag) { return std::ranges::count(announced, tag) > 0; });
+  const std::span<const invariants::FactTag> announced = invariants::internal::kTagsOf<AnnouncedFact>;
+  const std::vector<invariants::FactTag> needed = monitor.Facts();
+  return std::ranges::find_first_of(needed, announced) != needed.end();
 }
 
 core::Membership MembershipOf(const sim::programs::FactsPlan& plan) {
