@@ -241,7 +241,7 @@ TEST_F(Facts, TheRulesOfSwimJudgeBeliefs) {
         kOfSwim);
   };
   const std::string suspects = "accuse member=n1; member member=n1 incarnation=1 status=suspect;";
-  run(0, suspects + "$ sleep 1.5; declare member=n1;");
+  run(0, suspects + "$ sleep 1.5; declare member=n1; member member=n1 incarnation=1 status=dead; declare member=n1;");
   EXPECT_THAT(run(1, suspects + "$ sleep 0.5; declare member=n1;"), HasSubstr("the minimum is 1.000000s"));
   EXPECT_THAT(run(1, suspects + "member member=n1 incarnation=1 status=alive;"), HasSubstr("having known that"));
 }

@@ -93,7 +93,9 @@ void Announcements::TakeOfSwim(const Speaker& speaker, const Statement& statemen
   } else if (statement.kind == FactKind::kAccuse) {
     emit(facts::MemberAccused{member, believed});
   } else if (statement.kind == FactKind::kDeclare) {
-    emit(facts::MemberDeclaredDead{member, believed, at});
+    // Gossip of that death may overtake the thread of the node's own timer. The declaration then changes nothing.
+    const bool is_news = !life.view.contains(member) || life.view[member].second < facts::MemberStatus::kDead;
+    if (is_news) emit(facts::MemberDeclaredDead{member, believed, at});
   } else {
     emit(facts::MemberAnswered{member});
   }

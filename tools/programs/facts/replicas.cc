@@ -106,7 +106,7 @@ void Replicas::NoteRecovering(Recovery& recovery, const Statement& statement) {
 
 // The disk may have more than the node had announced, if it crashed between a sync and its fact.
 void Replicas::EndRecovery(Replica& replica, Emit emit) {
-  const Recovery disk = *std::exchange(replica.life.recovery, std::nullopt);
+  const Recovery disk = std::exchange(replica.life.recovery, std::nullopt).value();
   if (!disk.entries.empty()) replicas::RequireNoGap(disk.before_entries + 1, disk.snapshot);
   const bool is_whole = disk.before_entries == 0 && replicas::Holds(disk.entries, disk.snapshot, disk.snapshot_term);
   Log log = is_whole ? disk.entries : EntriesUpTo(disk.snapshot, disk.snapshot_term);
