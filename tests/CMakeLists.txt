@@ -66,7 +66,11 @@ endfunction()
 
 # RapidCheck draws a fresh seed per run unless told: a red test must stay red.
 function(faultline_discover_tests target label)
-  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT 600
+  set(timeout 600)
+  if(FAULTLINE_SANITIZER_TESTS)  # they are unoptimised, and so some fifty times as slow
+    set(timeout 1200)
+  endif()
+  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT ${timeout}
     LABELS ${label})
 endfunction()
 
