@@ -185,6 +185,8 @@ class ProgramReader : LineReader {
     if (const auto* taken = std::get_if<facts::IncarnationTaken>(&fact))
       worded = {.kind = Kind::kFact, .text = absl::StrCat("takes incarnation ", taken->incarnation.value)};
     if (worded.text.empty()) return;
+    if (worded.detail == Detail::kLeads) leaders_.insert(lane);
+    if (std::holds_alternative<facts::EpochEntered>(fact) && leaders_.erase(lane) > 0) worded.kind = Kind::kRole;
     Line& line = Add(worded.kind, {lane}, std::move(worded.text));
     line.detail = worded.detail;
     line.type = worded.type;
@@ -315,6 +317,7 @@ class ProgramReader : LineReader {
 
   std::vector<std::string> stop_signals_;          // by member
   std::unique_ptr<invariants::Monitor> violated_;  // only to ask what it hears
+  std::set<Lane> leaders_;                         // by their own facts, until they enter another term
   std::vector<Line> notes_;
   std::vector<std::string> urls_;
   std::size_t note_ = 0, packet_ = 0;  // the first that are unread
