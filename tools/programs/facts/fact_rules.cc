@@ -50,8 +50,7 @@ void SelectFactRules(Setup& setup) {
 }
 
 FactRules::FactRules(const Setup& setup, const Announcements& announcements, invariants::Panel<Node>& panel)
-    : setup_(setup),
-      plan_(*setup.plan.programs->facts),
+    : plan_(*setup.plan.programs->facts),
       announcements_(announcements),
       panel_(panel),
       members_(plan_.first + plan_.nodes) {

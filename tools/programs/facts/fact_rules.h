@@ -57,7 +57,6 @@ class FactRules {
   [[nodiscard]] std::string SilentLaggard() const;
   [[nodiscard]] std::string LastFacts() const;
 
-  const Setup& setup_;
   const sim::programs::FactsPlan& plan_;
   const Announcements& announcements_;
   invariants::Panel<Node>& panel_;

@@ -39,7 +39,7 @@ void RequireNoGap(std::uint64_t index, std::uint64_t last) {
 void Replicas::OnStart(std::uint32_t node) {
   Replica& replica = replicas_[node];
   replica.life = {.earlier_term = replica.highest_term, .earlier_vote = replica.last_vote};
-  if (plan_.all.Has(FactKind::kAppend)) replica.life.recovery.emplace();
+  if (plan_.all.Has(FactKind::kAppend)) replica.life.recovery = Recovery{};
 }
 
 void Replicas::Take(std::uint32_t node, const Statement& statement, Emit emit) {
