@@ -3,6 +3,8 @@
 //
 // The check is incremental and never walks a log. The first node to append (index, epoch) fixes the chain that every
 // other log must have for that entry.
+#include <algorithm>
+
 #include "invariants/by_index.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -35,9 +37,23 @@ struct LogMatching {
       return Ruling::Broken(node, " appended ", f.index, " to a log of ", log.size(), " entries");
     }
     const std::uint64_t chain = log.ChainAt(f.index);
-    if (places.Reach(f.index.value - 1).ChainOf(f.epoch, chain) == chain) return Ruling::Fine();
+    const std::uint64_t earlier = places.Reach(f.index.value - 1).ChainOf(f.epoch, chain);
+    if (earlier == chain) return Ruling::Fine();
+    // Raft §5.3 has two properties. Two leaders in one epoch break the first, and a wrong follower breaks the second.
+    if (!EndsWith(earlier, f)) {
+      return Ruling::Broken(node, " has the entry ", f.index, " of ", f.epoch,
+                            ", but an earlier log has another command in that entry");
+    }
     return Ruling::Broken(node, " has the entry ", f.index, " of ", f.epoch,
-                          ", but its log up to there differs from an earlier log with that entry");
+                          ", but its log before that entry differs from an earlier log with the same entry");
+  }
+
+  // Whether the log with this chain ends with this entry. The chain before it was seen at the previous index.
+  [[gnu::cold, nodiscard]] bool EndsWith(std::uint64_t chain, const facts::EntryAppended& f) const {
+    if (f.index.value == 1) return false;
+    const Place& previous = places[f.index.value - 2];
+    const auto leads_there = [&](const Link& link) { return LogView::Next(link.chain, f) == chain; };
+    return leads_there(previous.first) || std::ranges::any_of(previous.others, leads_there);
   }
 };
 

@@ -144,9 +144,10 @@ void DrawLoadOfRepeats(Stream draw, faultline::scenarios::Workload& load) {
 // A frequent violation would end most runs before a rarer one. So some runs go on until one drawn invariant fails, and
 // report another only if it never does.
 void DrawAwaitedInvariant(Stream draw, Scenario& scenario) {
-  constexpr std::array kByFact{std::pair("vote", "vote-once"),         std::pair("append", "log-matching"),
-                               std::pair("commit", "commit-monotone"), std::pair("apply", "state-machine-safety"),
-                               std::pair("match", "match-monotone"),   std::pair("member", "swim-view-monotone")};
+  constexpr std::array kByFact{std::pair("vote", "vote-once"),           std::pair("append", "log-matching"),
+                               std::pair("commit", "commit-monotone"),   std::pair("apply", "state-machine-safety"),
+                               std::pair("match", "match-monotone"),     std::pair("match", "own-term-commit"),
+                               std::pair("member", "swim-view-monotone")};
   std::vector<const char*> names;
   for (const auto& [fact, invariant] : kByFact) {
     if (AnnouncesFact(scenario.cluster(), fact)) names.push_back(invariant);

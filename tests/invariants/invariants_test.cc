@@ -911,13 +911,23 @@ TEST(LogMatching, RejectsOverwritingAnEntryWithoutTruncation) {
   }
 }
 TEST(LogMatching, RejectsDifferentEntriesWithTheSameIndexAndEpoch) {
-  ExpectRejected("log-matching", "differs from an earlier log", [](Story& story) {
+  ExpectRejected("log-matching", "has another command in that entry", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(2, Entry(1, 1, 8));
   });
 }
+TEST(LogMatching, TellsAnotherCommandFromAnotherPrefix) {
+  for (const auto& [command, words] : {std::pair(9U, "its log before that entry differs"), {10U, "another command"}}) {
+    ExpectRejected("log-matching", words, [last = command](Story& story) {
+      story(2, Entry(1, 2, 8));
+      story(1, Entry(1, 1, 7));
+      story(1, Entry(2, 3, 9));
+      story(2, Entry(2, 3, last));
+    });
+  }
+}
 TEST(LogMatching, ComparesWithTheNodesOwnLogFromBeforeARestart) {
-  ExpectRejected("log-matching", "differs from an earlier log", [](Story& story) {
+  ExpectRejected("log-matching", "has another command in that entry", [](Story& story) {
     story(1, Entry(1, 1, 7));
     story(1, facts::LogRecovered{});
     story(1, Entry(1, 1, 8));

@@ -14,6 +14,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
+#include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/tracing/otlp.h"
 #include "scenarios/format/text.h"
@@ -172,7 +173,9 @@ std::vector<core::NodeId> NodesOf(const sim::Violation& violation) {
 std::string SentenceOf(const sim::Violation& violation) {
   const core::Details& details = violation.details;
   // These quote the user's own words, or name the user's services.
-  if (!details.unquoted.empty() || !details.signature.empty() || details.span) return violation.explanation;
+  const bool is_about_facts = invariants::HasTraits(violation.monitor, invariants::kInCausalOrder);
+  if (!details.unquoted.empty() || (!details.signature.empty() && !is_about_facts) || details.span)
+    return violation.explanation;
   constexpr std::array<std::string_view, 7> kNouns{"entry", "index", "slot", "position", "term", "epoch", "ballot"};
   std::vector<std::string> words = absl::StrSplit(violation.explanation, ' ');
   for (std::size_t i = words.size(); i-- > 0;) {

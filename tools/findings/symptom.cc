@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/traits.h"
 #include "scenarios/format/programs.h"
 #include "sim/fault.h"
 #include "tools/findings/stored_signature.h"
@@ -32,6 +33,9 @@ std::string SymptomOf(const scenarios::SeedFile& file) {
     return signature.empty() ? "" : absl::StrCat(cluster.protocol(), ": ", signature);
   const std::string program = scenarios::NameOfProgram(cluster.programs(0)) +
                               (file.scenario().run().first_start() ? " in its first start" : "");
+  // A node that loses data in a crash fails many checks of its facts, and must not hide their other causes.
+  if (!signature.empty() && invariants::HasTraits(failure.invariant, invariants::kInCausalOrder))
+    return absl::StrCat(program, ": ", failure.Name(), HarshestFault(file));
   if (!signature.empty() || !failure.function.empty()) return absl::StrCat(program, ": ", failure.Name());
   return absl::StrCat(program, ": ", failure.IsWrongRead() ? "wrong read" : failure.invariant,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));

@@ -224,8 +224,11 @@ class Counter {
              "; let that fault come later, or spare the node if it is a standby";
     }
     const auto& programs = plan_.programs;
-    const bool may_await_ready = programs != nullptr && report_.requests && !programs->awaits_ready &&
-                                 !programs->attacks_first_start && programs->maelstrom.empty();
+    if (programs != nullptr && programs->attacks_first_start)
+      return "no change was acknowledged" + before +
+             ", since run.first_start lets faults come before the cluster is ready";
+    const bool may_await_ready =
+        programs != nullptr && report_.requests && !programs->awaits_ready && programs->maelstrom.empty();
     return "no change was acknowledged" + before + "; " + (may_await_ready ? "give the program `ready {}`, or " : "") +
            "let a fault come after a change";
   }

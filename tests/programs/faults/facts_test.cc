@@ -91,6 +91,19 @@ TEST_F(Facts, ADivergenceIsFoundAndItsStoryNamesTheEntries) {
               AllOf(ContainsRegex("n0 +appends entry 2 of term 1"), ContainsRegex("n1 +appends entry 2 of term 1")));
 }
 
+TEST_F(Facts, TwoChecksOfOneInvariantAreTwoFailures) {
+  const auto signature = [&](const std::string& of_follower) {
+    Run(1, {Leader("append index=2 term=1 digest=b; append index=3 term=3 digest=c"),
+            Follower("$ sleep 1;" + of_follower), Follower()});
+    const std::string file = Read("s.seed");
+    const std::size_t begin = file.find("signature: ");
+    return file.substr(begin, file.find('\n', begin) - begin);
+  };
+  const std::string of_command = signature("append index=2 term=1 digest=x");
+  EXPECT_EQ(of_command, signature("append index=2 term=1 digest=b; append index=3 term=3 digest=x"));
+  EXPECT_NE(of_command, signature("append index=2 term=2 digest=x; append index=3 term=3 digest=c"));
+}
+
 TEST_F(Facts, EachKindOfFactReachesItsRule) {
   const auto violated = [&](const std::string& of_leader, const std::string& of_follower) {
     return Run(1, {Leader(of_leader), Follower(of_follower), Follower()});

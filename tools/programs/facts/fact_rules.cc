@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "protocols/core/text.h"
+#include "sim/pattern.h"
 
 namespace tools::programs {
 namespace fact_rules {
@@ -178,6 +179,9 @@ std::string FactRules::LastFacts() const {
 void FactRules::Finish(sim::Report& report) const {
   if (report.violation && std::ranges::count(fact_rules::kOfLaggards, report.violation->monitor) > 0)
     report.notes.push_back({"cluster.programs", LastFacts()});
+  // A library may have several bugs under one invariant. Each check of safety is a failure of its own.
+  if (report.violation && invariants::HasTraits(report.violation->monitor, invariants::kInCausalOrder))
+    report.violation->details.signature = sim::ShapeOf(report.violation->explanation);
   std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
   // A correct run may well have no snapshot or suspicion, and Shortfall has asked for the other facts.
   std::erase_if(report.announced, [](const auto& fact) {
