@@ -138,6 +138,7 @@ struct MergeOptions {
   std::string view{};                   // a page; empty: none
   bool requires_assertions = false;
   std::optional<std::uint32_t> max_undecided{};  // none: that of the shards
+  bool fails_on_changes = false;
 };
 
 struct CheckOptions {

@@ -183,7 +183,7 @@ bool IsSharedByShards(const std::string& argument) {
 
 bool IsChoiceOfMerge(const std::string& argument) {
   return argument == "--canary" || argument == "--baseline" || argument == "--sightings" ||
-         argument == "--require-assertions";
+         argument == "--require-assertions" || argument == "--fail-on-changes";
 }
 
 // Slurm's nodes share our files, but our folder need not be on their PATH.

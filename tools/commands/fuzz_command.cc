@@ -192,6 +192,7 @@ class FuzzSession {
 
  private:
   absl::Status Resume();
+  absl::Status BeginCounters();
   bool TimeIsUp() const;
   bool Goes() const;
   std::uint64_t Until() const;
@@ -219,7 +220,8 @@ class FuzzSession {
   Progress progress_;
   FuzzResults results_;
   ReadFiles read_files_;
-  absl::Status kept_inputs_;
+  CounterFile counters_;
+  absl::Status kept_files_;
   std::map<std::string, RepeatRates> rates_;
   std::uint64_t runs_before_ = 0;
   std::uint64_t found_ = 0;                 // violations, without the one that is being shrunk
@@ -258,9 +260,21 @@ absl::Status FuzzSession::Resume() {
   return resumes ? absl::OkStatus() : corpus_.WriteInputs(plan_.Name(), "");
 }
 
+// A killed process may have counted runs that are not in its results, and may have damaged the end of the file.
+absl::Status FuzzSession::BeginCounters() {
+  CampaignCounters counters;
+  if (results_.runs > 0) ReadCounters(corpus_.CountersPath(plan_.Name()), counters).IgnoreError();
+  counters.runs.erase(counters.runs.lower_bound(results_.shares.front().First()), counters.runs.end());
+  counters.targets.clear();
+  for (const FuzzTarget& target : plan_.targets)
+    counters.targets.push_back({target.name(), target.typed_scenario, target.typed_protocol, options_.sets});
+  return corpus_.WriteCounters(plan_.Name(), std::move(counters), counters_);
+}
+
 void FuzzSession::Hear(const FuzzTarget& target, const sim::Report& report) {
+  kept_files_.Update(counters_.Append(plan_.RunOf(target, report.seed), report));
   found_ += report.violation && !report.as_expected;
-  if (read_files_.Add(report)) kept_inputs_.Update(corpus_.WriteInputs(plan_.Name(), read_files_.Text()));
+  if (read_files_.Add(report)) kept_files_.Update(corpus_.WriteInputs(plan_.Name(), read_files_.Text()));
   Remark(target, report);
 }
 
@@ -402,6 +416,7 @@ int FuzzSession::PackFindings() const {
 int FuzzSession::Run() {
   CatchInterrupts();
   if (const absl::Status resumed = Resume(); !resumed.ok()) return PrintErrors(resumed);
+  if (const absl::Status begun = BeginCounters(); !begun.ok()) return PrintErrors(begun);
   results_.shares.front().unfinished = true;
   if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
   const FuzzCallbacks callbacks{
@@ -424,7 +439,7 @@ int FuzzSession::Run() {
       if (!written.ok()) PrintErrors(written);
       return kNotDeterministic;
     }
-    if (!done.ok() || !kept_inputs_.ok()) return PrintErrors(done.ok() ? kept_inputs_ : done);
+    if (!done.ok() || !kept_files_.ok()) return PrintErrors(done.ok() ? kept_files_ : done);
     if (const absl::Status written = WriteStats(); !written.ok()) return PrintErrors(written);
   }
   progress_.Clear();

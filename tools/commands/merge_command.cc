@@ -2,8 +2,10 @@
 // bytes as an unsharded campaign. Given a single corpus, the command only prints its results.
 #include <algorithm>
 #include <cstdio>
+#include <cstdlib>
 #include <ctime>
 #include <filesystem>
+#include <fstream>
 #include <map>
 #include <set>
 
@@ -11,6 +13,7 @@
 #include "scenarios/format/file.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/fuzzing/changes_report.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_report.h"
 #include "tools/fuzzing/review_page.h"
@@ -50,6 +53,7 @@ class Merge {
       if (const absl::Status taken = Take(CampaignOf(name), results); !taken.ok()) {
         return absl::InvalidArgumentError(corpus.folder() + ": " + std::string(taken.message()));
       }
+      files_of_counters_[CampaignOf(name)].push_back(corpus.CountersPath(name));
       std::vector<ShardProgress>& shares = shares_[CampaignOf(name)];
       shares.insert(shares.end(), results.shares.begin(), results.shares.end());
       for (const auto& [run, finding] : results.findings) {
@@ -99,10 +103,22 @@ class Merge {
             return copied;
         }
       }
+      if (absl::Status saved = WriteCounters(out, campaign); !saved.ok()) return saved;
       if (const absl::Status saved = out.WriteResults(NameOf(campaign, results), results); !saved.ok()) return saved;
     }
     return absl::OkStatus();
   }
+
+  // Only a comparison and a new corpus need them.
+  absl::Status ReadAllCounters() {
+    for (const auto& [campaign, files] : files_of_counters_) {
+      for (const std::string& file : files) {
+        if (absl::Status read = ReadCounters(file, counters_[campaign]); !read.ok()) return read;
+      }
+    }
+    return absl::OkStatus();
+  }
+  [[nodiscard]] const CampaignCounters& CountersOf(const std::string& campaign) const { return counters_.at(campaign); }
 
   void AllowUndecided(sim::Ratio share) {
     for (auto& [campaign, results] : campaigns_) results.max_undecided = share;
@@ -130,6 +146,15 @@ class Merge {
     return absl::OkStatus();
   }
 
+  [[nodiscard]] absl::Status WriteCounters(const Corpus& out, const std::string& campaign) const {
+    const std::string name = NameOf(campaign, campaigns_.at(campaign));
+    if (CounterFile file; !CountersOf(campaign).targets.empty())
+      return out.WriteCounters(name, CountersOf(campaign), file);
+    std::error_code ignored;
+    std::filesystem::remove(out.CountersPath(name), ignored);  // those of an earlier merge are of another build
+    return absl::OkStatus();
+  }
+
   // The name of the results file, which lists the shards that it contains. A fingerprint replaces a list that is too
   // long for a file name.
   static std::string NameOf(const std::string& campaign, const FuzzResults& results) {
@@ -142,6 +167,8 @@ class Merge {
 
   std::map<std::string, FuzzResults> campaigns_;
   std::map<std::string, std::vector<ShardProgress>> shares_;
+  std::map<std::string, std::vector<std::string>> files_of_counters_;
+  std::map<std::string, CampaignCounters> counters_;
   std::map<std::pair<std::string, std::uint64_t>, Source> found_;
   std::map<std::pair<std::string, std::uint64_t>, const Corpus*> undecided_;
 };
@@ -157,8 +184,31 @@ absl::StatusOr<std::optional<Baseline>> ReadBaseline(const std::string& folder) 
   for (const auto& [name, results] : *all) {
     baseline.missed += results.missed;
     for (const auto& [run, finding] : results.findings) baseline.causes.insert(finding.cause);
+    if (const absl::Status read = ReadCounters(corpus->CountersPath(name), baseline.counters[CampaignOf(name)]);
+        !read.ok())
+      return absl::InvalidArgumentError("--baseline " + std::string(read.message()));
   }
   return baseline;
+}
+
+// An edited scenario gives the campaign another name. It is then compared with the one that shares most runs with it.
+BuildChanges ChangesSince(const Baseline& baseline, const std::string& campaign, const CampaignCounters& counters) {
+  BuildChanges best{.campaign_has_counters = !counters.targets.empty()};
+  for (const auto& [name, before] : baseline.counters) {
+    if (name != campaign && baseline.counters.contains(campaign)) continue;
+    BuildChanges found = ChangesBetween(before, counters);
+    if (found.pairs > best.pairs || !best.baseline_has_counters) best = std::move(found);
+  }
+  for (std::vector<CounterChange>* list : {&best.changes, &best.activity}) {
+    for (CounterChange& change : *list) {
+      RunOptions run;
+      run.scenario = change.target.scenario;
+      run.protocol = change.target.protocol;
+      run.sets = change.target.sets;
+      change.command = CommandLine(run, SeedWords(change.seed));
+    }
+  }
+  return best;
 }
 
 std::vector<Review> ReviewsOf(const Merge& merge, const MergeOptions& options,
@@ -166,14 +216,22 @@ std::vector<Review> ReviewsOf(const Merge& merge, const MergeOptions& options,
   std::map<std::string, bool> canaries;
   for (const std::string& cause : options.canaries) canaries[cause] = merge.Found(cause);
   std::vector<Review> reviews;
-  for (const auto& [campaign, results] : merge.campaigns())
+  for (const auto& [campaign, results] : merge.campaigns()) {
     reviews.push_back(ReviewOf(campaign, results, RollOf(merge.SharesOf(campaign)), canaries, baseline));
+    if (baseline) reviews.back().changes = ChangesSince(*baseline, campaign, merge.CountersOf(campaign));
+  }
   return reviews;
 }
 
 // Shards with a time limit finish at different runs, which --all-shards accepts.
 bool HasHoles(const Review& review, const MergeOptions& options) {
   return options.all_shards ? !review.roll.complete() : review.results->shares.front().of != 1;
+}
+
+// Builds that were not compared may differ.
+int CodeOfChanges(const BuildChanges& found) {
+  if (found.pairs == 0) return kInconclusive;
+  return found.changes.empty() ? kAsExpected : kUnexpected;
 }
 
 // `absent`: a folder was left out.
@@ -184,6 +242,7 @@ int CodeOfMerge(const std::vector<Review>& reviews, const MergeOptions& options,
     const bool holes = HasHoles(review, options);
     if (holes && options.all_shards) return kInconclusive;
     if (options.requires_assertions) code = Worse(code, RequireAssertions(review.results->assertions));
+    if (options.fails_on_changes && review.changes) code = Worse(code, CodeOfChanges(*review.changes));
     // A baseline or a canary may excuse a failed run, so the review decides about those.
     const CampaignVerdict verdict = JudgeCampaign(review.results->demands, review.results->max_undecided);
     code = Worse(code, holes ? kInconclusive : verdict.code_without_failures);
@@ -205,8 +264,19 @@ void Say(const std::vector<Review>& reviews, const MergeOptions& options) {
       return out.ok() ? Suggest("replay") + " " + ShellQuoted(out->UndecidedPath(review.campaign, run)) : "";
     };
     Print(FuzzText(*review.results, style, options.output.verbose, repeat) + ReviewText(review, style));
+    if (review.changes) Print(ChangesText(*review.changes, options.output.verbose));
   }
   if (reviews.empty()) Print("no *.results files in these folders\n");
+}
+
+// GitHub Actions shows what a step appends to this file on the page of its run.
+void AddToJobSummary(const std::vector<Review>& reviews) {
+  const char* const path = std::getenv("GITHUB_STEP_SUMMARY");
+  for (const Review& review : reviews) {
+    if (path == nullptr || *path == 0 || !review.changes) continue;
+    if (!(std::ofstream(path, std::ios::app) << ChangesSummary(*review.changes) << std::flush))
+      PrintNote("cannot add the changes to $GITHUB_STEP_SUMMARY");
+  }
 }
 
 // Writes the files that have times in them: the sightings and the page.
@@ -249,6 +319,8 @@ int MergeCommand(const MergeOptions& options) {
   for (const Corpus& corpus : corpora) {
     if (const absl::Status taken = merge.Take(corpus); !taken.ok()) return PrintErrors(taken);
   }
+  if (const absl::Status read = reads_only && !*baseline ? absl::OkStatus() : merge.ReadAllCounters(); !read.ok())
+    return PrintErrors(read);
   if (!reads_only) {
     const absl::StatusOr<Corpus> out = Corpus::Open(options.out);
     absl::Status written = out.ok() ? merge.CheckOut(*out) : out.status();
@@ -259,6 +331,7 @@ int MergeCommand(const MergeOptions& options) {
   const std::vector<Review> reviews = ReviewsOf(merge, options, *baseline);
   const int code = CodeOfMerge(reviews, options, absent);
   Say(reviews, options);
+  AddToJobSummary(reviews);
   const absl::Status published = Publish(reviews, options, *std::move(sightings), code);
   return published.ok() ? code : PrintErrors(published);
 }
@@ -274,7 +347,11 @@ void DescribeMerge(Command& command) {
               "equally far");
   command.Add("--canary CAUSE", options.canaries,
               "a planted bug's cause: it is no failure, but its absence is; may be given several times");
-  command.Add("--baseline FOLDER", options.baseline, "a corpus from before a change: only other causes are failures");
+  command.Add("--baseline FOLDER", options.baseline,
+              "a corpus from before a change: only other causes are failures, and changed counters are listed");
+  command.Add(
+      "--fail-on-changes", options.fails_on_changes,
+      "with --baseline: exit with 1 if a counter has changed, activity aside, and with 2 if no runs could be compared");
   command.Add("--sightings FILE", options.sightings,
               "a file that records when each cause was seen; it is read and updated");
   command.Add("--require-assertions", options.requires_assertions,
@@ -282,8 +359,10 @@ void DescribeMerge(Command& command) {
   command.AddMaxUndecided(options.max_undecided, "that of the shards");
   command.Add("--view FILE", options.view, "write the causes, alarms and speed as one HTML page");
   command.AddAllowPrograms().help = "add this option to the replay commands of --view; merge runs no program";
-  command.AddOutput(options.output, "also print the coverage and its gaps");
+  command.AddOutput(options.output, "also print the coverage and its gaps, and all changes");
   command.Then([&options] {
+    if (options.fails_on_changes && options.baseline.empty())
+      return absl::InvalidArgumentError("--fail-on-changes: want --baseline too");
     const auto normal = [](const std::string& path) { return std::filesystem::path(path).lexically_normal(); };
     const bool same = !options.view.empty() && normal(options.view) == normal(options.sightings);
     return same ? absl::InvalidArgumentError("--view: want another file than --sightings") : absl::OkStatus();

@@ -270,6 +270,11 @@ absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> Corpus::AllResu
   return all;
 }
 
+absl::Status Corpus::WriteCounters(const std::string& name, CampaignCounters counters, CounterFile& file) const {
+  const Lock lock(Path(".lock"));
+  return file.Begin(CountersPath(name), std::move(counters));
+}
+
 absl::StatusOr<std::string> Corpus::ReadInputs(const std::string& name) const {
   const std::string path = Path("shards/" + name + ".inputs");
   return Exists(path) ? scenarios::ReadTextFile(path, kMostResultsBytes) : std::string();

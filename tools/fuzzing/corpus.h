@@ -4,6 +4,7 @@
 //   latest                          a link to the violation that was found last
 //   stats.json                      progress: the only file that depends on wall-clock time
 //   shards/<campaign>-0-of-1.results
+//   shards/<campaign>-0-of-1.counters  the numbers in the reports of its runs; it grows by whole lines (counters.h)
 //   shards/<campaign>-0-of-1.inputs  the files that its programs read, until the campaign has ended
 //   undecided/<campaign>-<run>.seed the first undecided runs of each target
 //   unshrunk/<campaign>-<run>.seed  a violation as found, saved before it is shrunk
@@ -20,6 +21,7 @@
 
 #include "absl/status/statusor.h"
 #include "scenarios/format/seed_file.h"
+#include "tools/fuzzing/counters.h"
 #include "tools/fuzzing/fuzz_results.h"
 
 namespace tools {
@@ -61,6 +63,10 @@ class Corpus {
   absl::Status WriteResults(const std::string& name, const FuzzResults& results) const;
   // The results of all campaigns, by name.
   absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> AllResults() const;
+
+  [[nodiscard]] std::string CountersPath(const std::string& name) const { return Path("shards/" + name + ".counters"); }
+  // Replaces a campaign's counters, and lets `file` add to them.
+  [[nodiscard]] absl::Status WriteCounters(const std::string& name, CampaignCounters counters, CounterFile& file) const;
 
   // The text of a campaign's ReadFiles. An empty one has no file.
   [[nodiscard]] absl::StatusOr<std::string> ReadInputs(const std::string& name) const;

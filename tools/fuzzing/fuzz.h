@@ -43,6 +43,10 @@ struct FuzzPlan {
 
   const FuzzTarget& TargetOf(std::uint64_t run) const { return targets[run % targets.size()]; }
   std::uint64_t SeedOf(std::uint64_t run) const { return first_seed + run / targets.size(); }
+  // The inverse of those two. `target` must be an element of `targets`.
+  [[nodiscard]] std::uint64_t RunOf(const FuzzTarget& target, std::uint64_t seed) const {
+    return (seed - first_seed) * targets.size() + static_cast<std::uint64_t>(&target - targets.data());
+  }
   bool IsRepeated(std::uint64_t run) const;
   // "0123456789abcdef-0-of-1": depends only on the campaign and the shard.
   std::string Name() const;

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenarios/format/text.h"
+#include "tools/fuzzing/changes_report.h"
 #include "tools/support/number_text.h"
 
 namespace tools {
@@ -154,6 +155,7 @@ void WriteReview(FieldWriter& out, const Review& review) {
     }
   }
   out.EndArray();
+  if (review.changes) WriteChanges(out, *review.changes);
 }
 
 }  // namespace tools

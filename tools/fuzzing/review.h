@@ -11,6 +11,7 @@
 #include <string>
 #include <vector>
 
+#include "tools/fuzzing/changes.h"
 #include "tools/fuzzing/fuzz_results.h"
 #include "tools/fuzzing/roll.h"
 #include "tools/views/json_fields.h"
@@ -22,6 +23,7 @@ namespace tools {
 struct Baseline {
   std::set<std::string> causes;
   std::uint64_t missed = 0;
+  std::map<std::string, CampaignCounters> counters{};  // by campaign
 };
 
 struct Review {
@@ -48,6 +50,7 @@ struct Review {
   std::vector<Contrast> contrasts;
   std::vector<std::string> alarms;  // the canaries that were not found
   bool failed = false;
+  std::optional<BuildChanges> changes{};  // only with a baseline
 
   [[nodiscard]] std::uint64_t CountOf(Status status) const;
 };

@@ -12,6 +12,7 @@
 #include "absl/strings/escaping.h"
 #include "scenarios/format/text.h"
 #include "tools/fuzzing/cause_sentence.h"
+#include "tools/fuzzing/changes_report.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
@@ -128,12 +129,14 @@ Html Date(std::uint64_t seconds) {
 Html Heading(const std::vector<Review>& reviews, int code) {
   std::set<std::string> causes;
   bool alarm = false, missed = false;
+  std::size_t changes = 0;
   for (const Review& review : reviews) {
     for (const Review::Cause& cause : review.causes) {
       if (cause.status == Review::Status::kUnexpected) causes.insert(cause.first.cause);
     }
     alarm |= !review.alarms.empty();
     missed |= review.failed;
+    changes += review.changes ? review.changes->changes.size() : 0;
   }
   const bool baseline = !reviews.empty() && reviews.front().has_baseline;
   const std::string what = baseline ? "new cause" : "unexpected cause";
@@ -145,7 +148,7 @@ Html Heading(const std::vector<Review>& reviews, int code) {
   const Html verdict = code == kAsExpected   ? Html::Element(R"(span class="tag good")", "passed")
                        : code == kUnexpected ? Html::Element(R"(span class="tag bad")", "failed")
                                              : Html::Element(R"(span class="tag")", "inconclusive");
-  return Html::Element("h1", verdict + " " + sentence);
+  return Html::Element("h1", verdict + " " + sentence + (changes == 0 ? "" : "; " + Count(changes, "changed counter")));
 }
 
 Html Speed(const Pace& pace) {
@@ -198,6 +201,30 @@ Html Suspects(const Review& review) {
              "These faults, roles and settings are in every failing run, and rarer in passing runs. The ranges are "
              "99 % Wilson intervals. A suspect may be chance.") +
          Table({"violation", "suspect", "failing runs", "passing runs"}, rows);
+}
+
+Html ChangeTable(const std::vector<CounterChange>& changes) {
+  Html rows;
+  for (const CounterChange& change : changes) {
+    rows += Row({Html(change.counter) + Small(change.target.name), Html::Element("b", EffectWords(change)),
+                 Grouped(change.rose), Grouped(change.fell),
+                 Html(ExampleWords(change)) + Html::Element("code", change.command)});
+  }
+  return Table({"counter", "change", "runs up", "runs down", "the run that shows it best"}, rows);
+}
+
+Html Changes(const Review& review) {
+  if (!review.changes) return {};
+  Html text = Html::Element("h3", "Changes");
+  for (const std::string& sentence : ComparisonSentences(*review.changes)) text += Html::Element("p", sentence);
+  if (!review.changes->changes.empty()) {
+    text += Note(
+        "Each change is the median over the runs that differ, as a share of the larger value. It may be a harm or a "
+        "benefit. Run a command where `fuzz` ran, with each of the two builds.");
+  }
+  text += ChangeTable(review.changes->changes);
+  if (review.changes->activity.empty()) return text;
+  return text + Html::Element("h3", "Changes of activity") + ChangeTable(review.changes->activity);
 }
 
 Html Canaries(const Review& review) {
@@ -291,7 +318,7 @@ std::string ReviewPage(const std::vector<Review>& reviews, const Sightings& sigh
   for (const Review& review : reviews) {
     body += Html::Element("h2", "Campaign " + review.campaign) + review_page::Totals(review) +
             review_page::Alarms(review) + causes.Of(review) + review_page::Suspects(review) +
-            review_page::Canaries(review);
+            review_page::Changes(review) + review_page::Canaries(review);
   }
   body += causes.Earlier(reviews);
   return std::string(review_page::kHead) + body.markup() + "</main>\n</body>\n</html>\n";

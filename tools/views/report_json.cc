@@ -199,7 +199,35 @@ void Write(const sim::LagReport& behind, Writer& out) {
   out.EndObject();
 }
 
+void WriteLength(const sim::Report& report, Writer& out) {
+  out.Whole("events", report.events);
+  out.Whole("simulated_ns", static_cast<std::uint64_t>(report.simulated.count()));
+  Write(report.messages, out);
+}
+
+void WriteWork(const sim::Report& report, Writer& out) {
+  Write(report.disk, out);
+  out.Whole("halted", report.halted);
+  if (report.requests) Write(*report.requests, out);
+  if (report.service) Write(*report.service, out);
+  if (report.spans) Write(*report.spans, out);
+  if (report.tiers) WriteTiers(*report.tiers, out);
+  if (report.transactions) WriteTransactions(*report.transactions, out);
+  if (!report.announced.empty()) WriteAnnounced(report.announced, out);
+}
+
 }  // namespace
+
+std::string CountersJson(const sim::Report& report) {
+  Writer out;
+  out.BeginObject();
+  WriteLength(report, out);
+  WriteWork(report, out);
+  if (report.behind) Write(*report.behind, out);
+  if (report.spans && !report.tiers) WriteTraceFates(report.spans->fates, out);
+  out.EndObject();
+  return out.Take();
+}
 
 std::string ReportJson(const sim::Report& report) {
   Writer out;
@@ -214,20 +242,11 @@ std::string ReportJson(const sim::Report& report) {
   if (!report.excused.empty()) out.Text("excused", report.excused);
   out.Text("digest", core::ToHex(report.digest));
   out.Text("ladder", core::ToHex(core::FingerprintOf(report.ladder)));
-  out.Whole("events", report.events);
-  out.Whole("simulated_ns", static_cast<std::uint64_t>(report.simulated.count()));
-  Write(report.messages, out);
+  WriteLength(report, out);
   WriteMonitors(report, out);
   Write(report.faults, out);
   Write(report.coverage, out);
-  Write(report.disk, out);
-  out.Whole("halted", report.halted);
-  if (report.requests) Write(*report.requests, out);
-  if (report.service) Write(*report.service, out);
-  if (report.spans) Write(*report.spans, out);
-  if (report.tiers) WriteTiers(*report.tiers, out);
-  if (report.transactions) WriteTransactions(*report.transactions, out);
-  if (!report.announced.empty()) WriteAnnounced(report.announced, out);
+  WriteWork(report, out);
   if (report.violation) Write(*report.violation, out);
   if (!report.shortfalls.empty()) Write(report.shortfalls, out);
   if (!report.notes.empty()) Write(report.notes, out);

@@ -1,0 +1,123 @@
+#include "tools/fuzzing/changes.h"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+#include "absl/numeric/int128.h"
+#include "protocols/core/check.h"
+
+namespace tools {
+namespace build_changes {
+namespace {
+
+constexpr std::uint64_t kFalseAlarmsIn = 1000;
+constexpr std::int64_t kMillion = 1'000'000, kLeastEffectPpm = 20'000;
+
+// How one counter of one target has moved in each run.
+class Moves {
+ public:
+  void Add(std::uint64_t seed, std::uint64_t before, std::uint64_t now) {
+    CHECK(before != now);
+    const std::uint64_t larger = std::max(before, now), step = larger - std::min(before, now);
+    const auto share = static_cast<std::int64_t>(absl::uint128(step) * kMillion / larger);
+    effects_.push_back(now > before ? share : -share);
+    // From 0 to 1 is a large share, and from 1,000,000 to 1,000,100 a large step. A good example has both.
+    Way& way = now > before ? up_ : down_;
+    const absl::uint128 weight = absl::uint128(step) * step / larger;
+    if (way.runs++ == 0 || weight > way.weight) way = {way.runs, weight, seed, before, now};
+  }
+
+  // Returns false if the counter has not changed.
+  bool Judge(std::uint64_t tests, CounterChange& change) {
+    if (!IsBeyondChance(up_.runs, down_.runs, tests)) return false;
+    const bool rises = up_.runs > down_.runs;
+    std::ranges::sort(effects_);
+    const std::int64_t median = (effects_[(effects_.size() - 1) / 2] + effects_[effects_.size() / 2]) / 2;
+    const std::int64_t effect = rises ? median : -median;
+    CHECK(effect >= 0);
+    const Way& best = rises ? up_ : down_;
+    change.rose = up_.runs;
+    change.fell = down_.runs;
+    change.effect_ppm = static_cast<std::uint64_t>(effect);
+    change.seed = best.seed;
+    change.before = best.before;
+    change.now = best.now;
+    return effect >= kLeastEffectPpm;
+  }
+
+ private:
+  struct Way {
+    std::uint64_t runs = 0;
+    absl::uint128 weight = 0;  // this and the rest are of the best example
+    std::uint64_t seed = 0, before = 0, now = 0;
+  };
+
+  Way up_, down_;
+  std::vector<std::int64_t> effects_;
+};
+
+bool IsActivity(const std::string& counter) {
+  return counter == "events" || counter.starts_with("messages.") || counter.starts_with("disk.");
+}
+
+// The square of the sign test's z is (rose - fell)^2 / (rose + fell).
+bool IsClearer(const CounterChange& one, const CounterChange& other) {
+  const auto scaled = [](const CounterChange& own, const CounterChange& by) {
+    const std::uint64_t lead = std::max(own.rose, own.fell) - std::min(own.rose, own.fell);
+    return lead * lead * (by.rose + by.fell);
+  };
+  return scaled(one, other) > scaled(other, one);
+}
+
+}  // namespace
+}  // namespace build_changes
+
+// The binomial coefficients are scaled so that the middle one is 2^100. Those that round to 0 are far too small to
+// count.
+bool IsBeyondChance(std::uint64_t rose, std::uint64_t fell, std::uint64_t tests) {
+  constexpr int kBits = 100;
+  const std::uint64_t runs = rose + fell, fewer = std::min(rose, fell);
+  CHECK(runs <= kRunsWithCounters);
+  CHECK(tests > 0);
+  absl::uint128 term = absl::uint128(1) << kBits, all = 0, tails = 0;
+  for (std::uint64_t heads = runs / 2; term > 0; --heads) {
+    const absl::uint128 both_sides = 2 * heads == runs ? term : 2 * term;
+    all += both_sides;
+    if (heads <= fewer) tails += both_sides;
+    term = term * heads / (runs - heads + 1);
+  }
+  return tails < all / build_changes::kFalseAlarmsIn / tests;
+}
+
+BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCounters& campaign) {
+  BuildChanges found{!baseline.targets.empty(), !campaign.targets.empty()};
+  std::map<std::pair<std::string_view, std::uint64_t>, const CampaignCounters::Run*> earlier;
+  for (const auto& [number, run] : baseline.runs) earlier[{baseline.TargetOf(number).name, run.seed}] = &run;
+
+  std::map<std::pair<std::uint64_t, std::string_view>, build_changes::Moves> moves;  // by target and counter
+  for (const auto& [number, run] : campaign.runs) {
+    const auto twin = earlier.find({campaign.TargetOf(number).name, run.seed});
+    if (twin == earlier.end()) continue;
+    ++found.pairs;
+    found.other_digests += twin->second->digest != run.digest ? 1 : 0;
+    found.other_configurations += twin->second->configuration != run.configuration ? 1 : 0;
+    std::map<std::string_view, std::pair<std::uint64_t, std::uint64_t>> values;  // before, and now
+    for (const auto& [name, value] : twin->second->values) values[baseline.names[name]].first = value;
+    for (const auto& [name, value] : run.values) values[campaign.names[name]].second = value;
+    for (const auto& [name, value] : values) {
+      if (value.first != value.second)
+        moves[{number % campaign.targets.size(), name}].Add(run.seed, value.first, value.second);
+    }
+  }
+  for (auto& [key, moved] : moves) {
+    CounterChange change{campaign.targets[key.first], std::string(key.second)};
+    if (!moved.Judge(moves.size(), change)) continue;
+    (build_changes::IsActivity(change.counter) ? found.activity : found.changes).push_back(std::move(change));
+  }
+  std::ranges::stable_sort(found.changes, build_changes::IsClearer);
+  std::ranges::stable_sort(found.activity, build_changes::IsClearer);
+  return found;
+}
+
+}  // namespace tools

@@ -1,0 +1,44 @@
+// Changes: the counters that moved between two builds, when both ran the same seeds.
+//
+// Any edit sends most runs down another course, and so moves their counters at random. A counter has changed only if
+//   1. it moved one way in too many runs for chance: a two-sided sign test gives p < 0.001, after Bonferroni's
+//      correction for all counters that differ (Dixon & Mood, "The statistical sign test", 1946), and
+//   2. it moved enough to matter: over the runs that differ, the median of (new - old) / max(new, old) reaches 2 %.
+// For example, a counter that rose from 10 to 11 in 20 runs and fell in none has changed by 9 %, with p = 2^-19.
+// Totals would hide a harm that is rare, and the sign test alone would report a timeout that is 1 µs longer.
+#pragma once
+
+#include <cstdint>
+#include <string>
+#include <vector>
+
+#include "tools/fuzzing/counters.h"
+
+namespace tools {
+
+struct CounterChange {
+  CampaignCounters::Target target;
+  std::string counter;
+  std::uint64_t rose = 0, fell = 0;  // runs
+  std::uint64_t effect_ppm = 0;      // the median, without its sign
+  // The run that shows it best.
+  std::uint64_t seed = 0, before = 0, now = 0;
+  std::string command{};  // left to the caller
+
+  [[nodiscard]] bool Rises() const { return rose > fell; }
+};
+
+struct BuildChanges {
+  bool baseline_has_counters = false, campaign_has_counters = false;
+  std::uint64_t pairs = 0;  // runs of the same target and seed
+  std::uint64_t other_digests = 0, other_configurations = 0;
+  // Each list begins with the clearest change. Activity is the number of events, messages and operations of disks.
+  std::vector<CounterChange> changes{}, activity{};
+};
+
+BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCounters& campaign);
+
+// Whether fair coins split this unevenly with a chance below 0.001 / `tests`. It is exact, and needs no floating point.
+bool IsBeyondChance(std::uint64_t rose, std::uint64_t fell, std::uint64_t tests);
+
+}  // namespace tools

@@ -1,0 +1,25 @@
+// The changes between two builds, as text, as JSON and as the summary of a job on GitHub.
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "tools/fuzzing/changes.h"
+#include "tools/views/json_fields.h"
+
+namespace tools {
+
+// What was compared, and the result. A warning may follow in a second sentence.
+std::vector<std::string> ComparisonSentences(const BuildChanges& found);
+// "+18 %"
+std::string EffectWords(const CounterChange& change);
+// "1.200 s before, 4.000 s now"
+std::string ExampleWords(const CounterChange& change);
+
+// Without `verbose`, it lists only the clearest ones.
+std::string ChangesText(const BuildChanges& found, bool verbose);
+void WriteChanges(FieldWriter& out, const BuildChanges& found);
+// Markdown, in which no name can become markup.
+std::string ChangesSummary(const BuildChanges& found);
+
+}  // namespace tools
