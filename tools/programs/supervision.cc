@@ -245,8 +245,10 @@ void Computer::ProcessCrashed(std::string_view executable, int signal) {
 
 void Computer::ReviewCrashedProcess() {
   if (!crashed_process_ || paused_ || now() - crashed_process_->time < kShortestWatch) return;
-  Log(acts::Other{crashed_process_->failure.what});
-  Announce(facts::LibraryFailed{Describe(std::exchange(crashed_process_, std::nullopt)->failure)});
+  Failure failure = std::move(crashed_process_->failure);
+  crashed_process_.reset();
+  Log(acts::Other{failure.what});
+  Announce(facts::LibraryFailed{Describe(std::move(failure))});
 }
 
 void Computer::EndRun(TellFact tell) {
