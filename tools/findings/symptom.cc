@@ -35,7 +35,7 @@ std::string SymptomOf(const scenarios::SeedFile& file) {
                               (file.scenario().run().first_start() ? " in its first start" : "");
   // A node that loses data in a crash fails many checks of its facts, and must not hide their other causes.
   if (!signature.empty() && invariants::HasTraits(failure.invariant, invariants::kInCausalOrder))
-    return absl::StrCat(program, ": ", failure.Name(), HarshestFault(file));
+    return absl::StrCat(program, ": ", failure.invariant, HarshestFault(file), ": ", signature);
   if (!signature.empty() || !failure.function.empty()) return absl::StrCat(program, ": ", failure.Name());
   return absl::StrCat(program, ": ", failure.IsWrongRead() ? "wrong read" : failure.invariant,
                       scenarios::MembersOf(cluster) == 1 ? " in one node" : " in a cluster", HarshestFault(file));
