@@ -101,7 +101,7 @@ BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCoun
     if (twin == earlier.end()) continue;
     ++found.pairs;
     found.other_digests += twin->second->digest != run.digest ? 1 : 0;
-    found.other_configurations += twin->second->configuration != run.configuration ? 1 : 0;
+    found.other_parameters += twin->second->drawn != run.drawn ? 1 : 0;
     std::map<std::string_view, std::pair<std::uint64_t, std::uint64_t>> values;  // before, and now
     for (const auto& [name, value] : twin->second->values) values[baseline.names[name]].first = value;
     for (const auto& [name, value] : run.values) values[campaign.names[name]].second = value;

@@ -31,7 +31,7 @@ struct CounterChange {
 struct BuildChanges {
   bool baseline_has_counters = false, campaign_has_counters = false;
   std::uint64_t pairs = 0;  // runs of the same target and seed
-  std::uint64_t other_digests = 0, other_configurations = 0;
+  std::uint64_t other_digests = 0, other_parameters = 0;
   // Each list begins with the clearest change. Activity is the number of events, messages and operations of disks.
   std::vector<CounterChange> changes{}, activity{};
 };

@@ -62,9 +62,9 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
       absl::StrCat(found.changes.empty() ? "none" : Count(found.changes.size(), "counter"), " in ",
                    Count(found.pairs, "run"), " with the baseline's seeds, of which ", Grouped(found.other_digests),
                    found.other_digests == 1 ? " has" : " have", " another digest")};
-  if (found.other_configurations > 0) {
-    sentences.push_back(Count(found.other_configurations, "run") +
-                        " drew other settings or faults than in the baseline, which can hide a change");
+  if (found.other_parameters > 0) {
+    sentences.push_back(Count(found.other_parameters, "run") +
+                        " drew other parameters than in the baseline, which can hide a change");
   }
   return sentences;
 }
@@ -96,7 +96,7 @@ void WriteChanges(FieldWriter& out, const BuildChanges& found) {
   out.Flag("has_counters", found.baseline_has_counters && found.campaign_has_counters);
   out.Whole("runs", found.pairs);
   out.Whole("other_digests", found.other_digests);
-  out.Whole("other_configurations", found.other_configurations);
+  out.Whole("other_parameters", found.other_parameters);
   out.EndObject();
   changes_report::WriteList(out, "changes", found.changes);
   changes_report::WriteList(out, "activity", found.activity);

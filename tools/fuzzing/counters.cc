@@ -15,6 +15,7 @@
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
 #include "protocols/core/check.h"
+#include "protocols/core/fingerprint.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/text.h"
@@ -91,7 +92,7 @@ class Reader {
     CampaignCounters::Run run;
     if (targets_.empty() || fields.size() < kBeforeValues || !absl::SimpleAtoi(fields[1], &number) ||
         number >= kRunsWithCounters || !absl::SimpleAtoi(fields[2], &run.seed) ||
-        !absl::SimpleHexAtoi(fields[3], &run.digest) || !absl::SimpleHexAtoi(fields[4], &run.configuration))
+        !absl::SimpleHexAtoi(fields[3], &run.digest) || !absl::SimpleHexAtoi(fields[4], &run.drawn))
       return false;
     for (std::size_t i = kBeforeValues; i < fields.size(); ++i) {
       const std::pair<absl::string_view, absl::string_view> parts = absl::StrSplit(fields[i], '=');
@@ -156,7 +157,9 @@ absl::Status CounterFile::Begin(const std::string& path, CampaignCounters counte
 
 absl::Status CounterFile::Append(std::uint64_t run, const sim::Report& report) {
   if (run >= kRunsWithCounters) return absl::OkStatus();
-  CampaignCounters::Run counted{report.seed, report.digest.low, report.configuration ? report.configuration->low : 0};
+  std::string drawn;
+  for (const auto& [key, value] : report.drawn) absl::StrAppend(&drawn, key, "=", value, "\n");
+  CampaignCounters::Run counted{report.seed, report.digest.low, core::FingerprintOf(drawn).low};
   const std::string json = CountersJson(report);
   tracing::JsonReader in(json, "counters");
   counter_files::AddNumbers(in, "", counters_, counted);
@@ -173,7 +176,7 @@ absl::Status CounterFile::Append(std::uint64_t run, const sim::Report& report) {
 std::string CounterFile::LinesOf(std::uint64_t number, const CampaignCounters::Run& run) {
   std::string names;
   std::string line =
-      absl::StrCat("run\t", number, "\t", run.seed, "\t", absl::Hex(run.digest), "\t", absl::Hex(run.configuration));
+      absl::StrCat("run\t", number, "\t", run.seed, "\t", absl::Hex(run.digest), "\t", absl::Hex(run.drawn));
   for (const auto& [name, value] : run.values) {
     CHECK(name < counters_.names.size());
     const auto [at, is_new] = in_file_.try_emplace(name, static_cast<std::uint32_t>(in_file_.size()));

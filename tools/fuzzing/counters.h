@@ -5,7 +5,7 @@
 //   counters  1                                   the format
 //   target    swarm raft  swarm  raft  SET…       its name, and the arguments of `run`
 //   name      0  events                           before the first run that has this counter
-//   run       17  18  DIGEST  DRAW  0=7742  1=9   its number and seed, two hashes, and the counters that are not 0
+//   run       17  18  DIGEST  DRAWN  0=7742  1=9  its number and seed, two hashes, and the counters that are not 0
 #pragma once
 
 #include <cstdint>
@@ -30,7 +30,7 @@ struct CampaignCounters {
   };
   struct Run {
     std::uint64_t seed = 0;
-    std::uint64_t digest = 0, configuration = 0;                    // the low halves of the report's
+    std::uint64_t digest = 0, drawn = 0;  // hashes of the run, and of the parameters that a swarm drew
     std::vector<std::pair<std::uint32_t, std::uint64_t>> values{};  // by the number of their name
   };
 
