@@ -33,6 +33,7 @@
 #include "sim/more_time.h"
 #include "sim/observers/callers.h"
 #include "sim/observers/causes.h"
+#include "sim/observers/disturbances.h"
 #include "sim/observers/entry.h"
 #include "sim/observers/lag.h"
 #include "sim/observers/packet_recorder.h"
@@ -396,6 +397,8 @@ class Engine {
   [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
   [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
   [[nodiscard]] bool HasFaultWithoutVictim() const;
+  // Call it whenever a fault has acted, or a node has gone down or come up. `cause`: that fault, if any.
+  void NoteDisturbances(const ActiveFault* cause = nullptr);
   // By endpoint: whether it is the victim of a fault.
   core::List<std::uint8_t> Victims() const;
   // Undoes the fault, and notes how long its effects may last.
@@ -465,6 +468,7 @@ class Engine {
   std::uint64_t put_in_line_ = 0;     // events that had to wait for a paused or slow node
   std::uint32_t first_server_ = 0;    // clients number the nodes that they ask from this one
   core::TrueTime changed_at_{};       // when a fault last began, acted or ended, or a node went down or came up
+  Disturbances disturbed_{physics_.network.endpoints()};
   FaultEffects fault_effects_{*plan_};
   facts::TimeToSettle settle_{};  // once a core has healed
   SettlePhase phase_{};           // likewise

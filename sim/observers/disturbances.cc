@@ -1,0 +1,39 @@
+#include "sim/observers/disturbances.h"
+
+#include <algorithm>
+#include <cstddef>
+
+namespace sim {
+
+void Disturbances::NoteEndpoint(std::uint32_t endpoint, bool is_disturbed, core::TrueTime now) {
+  State& state = endpoints_[endpoint];
+  if (state.is_affected || is_disturbed) state = {std::max(state.since, now), is_disturbed};
+}
+
+void Disturbances::NoteAftermath(std::uint32_t endpoint, core::TrueTime until) {
+  endpoints_[endpoint].since = std::max(endpoints_[endpoint].since, until);
+}
+
+void Disturbances::NoteLinks(const Network& network, core::TrueTime now) {
+  constexpr std::size_t kMostEndpoints = 64;  // beyond this, a change of any link counts for all
+  any_link_since_ = now;
+  const auto count = static_cast<std::uint32_t>(endpoints_.size());
+  if (count > kMostEndpoints) return;
+  links_.resize(std::size_t{count} * count);
+  for (std::uint32_t from = 0; from < count; ++from) {
+    for (std::uint32_t to = 0; to < count; ++to) {
+      State& link = links_[from * count + to];
+      if (link.is_affected != network.IsCut(from, to)) link = {now, !link.is_affected};
+    }
+  }
+}
+
+core::TrueTime Disturbances::UndisturbedSince(std::uint32_t endpoint) const {
+  return endpoints_[endpoint].is_affected ? core::TrueTime::max() : endpoints_[endpoint].since;
+}
+
+core::TrueTime Disturbances::LinkSince(std::uint32_t from, std::uint32_t to) const {
+  return links_.empty() ? any_link_since_ : links_[from * endpoints_.size() + to].since;
+}
+
+}  // namespace sim
