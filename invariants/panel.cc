@@ -6,6 +6,7 @@
 #include "protocols/core/facts/account_facts.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
+#include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/service_facts.h"
 #include "protocols/core/facts/tier_facts.h"
@@ -53,6 +54,10 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::MinorityServes>(tag))
     return "no service by a minority is promised with these links, clients and settings";
   if (IsOf<facts::MinorityStops>(tag)) return "no minority is promised to stop with these links, disks and settings";
+  if (IsOf<facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget, facts::OwnCopyRead>(tag))
+    return "the protocol does not promise it with these links, clients and settings";
+  if (IsOf<facts::CatchUpPromised, facts::SpreadPromised, facts::DetectionPromised>(tag))
+    return "no such pace is promised with these links, clients and settings";
   if (Holds(kTagsOf<facts::OfWitness>, tag)) return "the run has no simulated collectors";
   if (IsOf<facts::SpansAudited>(tag)) return "no program makes its own spans";
   if (IsOf<facts::SkewAllowed>(tag)) return "expect.max_clock_skew is not set";

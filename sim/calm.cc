@@ -56,9 +56,11 @@ std::optional<facts::Calm> CalmAfter(core::TrueTime aftermath, const Plan& plan,
                      HasPatientClients(plan)};
 }
 
+bool HasMessageBudget(const Plan& plan) { return plan.needs.heartbeat > core::Duration{} && DeliversOnceInOrder(plan); }
+
 facts::CalmEnded EndOfFirstCalm(std::uint64_t requests, const Plan& plan, const Physics& physics) {
   const bool has_applications = physics.network.nodes() > physics.members;
-  if (plan.needs.heartbeat == core::Duration{} || has_applications || !DeliversOnceInOrder(plan)) return {};
+  if (has_applications || !HasMessageBudget(plan)) return {};
   const auto heartbeats = static_cast<std::uint64_t>(physics.now.time_since_epoch() / plan.needs.heartbeat);
   return {physics.network.counts().sent, requests, heartbeats};
 }

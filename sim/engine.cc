@@ -569,6 +569,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
 void Engine::GoOn(std::uint32_t window, NodeControl& control) {
   CarryOutOrders(control);
   const ActiveFault& active = windows_[window];
+  NoteDisturbances(&active);
   if (active.over) return Close(window, control);
   if (active.next_tick != core::TrueTime{}) Push(active.next_tick, kFaultTick, window, 0);
 }
@@ -587,6 +588,7 @@ void Engine::Close(std::uint32_t window, NodeControl& control) {
   CalmDown();
   RecordFault(Entry::Kind::kFaultEnds, active, control);
   CarryOutOrders(control);
+  NoteDisturbances(&active);
   TellIfCalm(control);
 }
 
@@ -604,17 +606,23 @@ void Engine::EndWindow(ActiveFault& active) {
   EndFault(active, physics_, chooser_);
   fault_effects_.Ended(active, physics_.effects);
   clients_.NoteFaultChange();
-  aftermath_until_ = std::max(aftermath_until_, physics_.now + AftermathOf(active, *plan_, physics_));
+  const core::TrueTime aftermath = physics_.now + AftermathOf(active, *plan_, physics_);
+  aftermath_until_ = std::max(aftermath_until_, aftermath);
+  if (!FaultKinds()[active.kind]->cuts_links) {
+    for (const core::NodeId victim : active.window.nodes) disturbed_.NoteAftermath(core::Number(victim), aftermath);
+  }
   callers_.service.Postpone(physics_.now, aftermath_until_);
 }
 
 void Engine::Disturb() {
   ++disturbances_;
+  NoteDisturbances();
   callers_.liveness.Disturbed(physics_.now, false);
   LookWhoCanServe();
 }
 void Engine::CalmDown() {
   --disturbances_;
+  NoteDisturbances();
   callers_.liveness.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
   LookWhoCanServe();
 }
@@ -693,6 +701,8 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   }
   open_.clear();
   CarryOutOrders(control);
+  disturbed_.NoteLinks(physics_.network, physics_.now);
+  NoteDisturbances();
   callers_.liveness.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
   LookWhoCanServe();
   if (!core_.empty()) {

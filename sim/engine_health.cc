@@ -34,7 +34,29 @@ facts::Health Engine::HealthOfMembers() const {
   health.is_cut = [this](core::NodeId from, core::NodeId to) {
     return physics_.network.IsCut(core::Number(from), core::Number(to));
   };
+  health.undisturbed_since = [this](core::NodeId node) { return disturbed_.UndisturbedSince(core::Number(node)); };
+  health.link_since = [this](core::NodeId from, core::NodeId to) {
+    return disturbed_.LinkSince(core::Number(from), core::Number(to));
+  };
+  health.messages = physics_.network.counts().sent;
+  health.requests = requests().sent;
   return health;
+}
+
+void Engine::NoteDisturbances(const ActiveFault* cause) {
+  if (cause != nullptr && FaultKinds()[cause->kind]->cuts_links) disturbed_.NoteLinks(physics_.network, physics_.now);
+  const bool affects_all = HasFaultWithoutVictim() || MayHaveQueuesLeft(physics_);
+  const core::List<std::uint8_t> is_victim = Victims();
+  for (std::uint32_t endpoint = 0; endpoint < is_victim.size(); ++endpoint) {
+    bool is_disturbed = affects_all || is_victim[endpoint] != 0;
+    if (endpoint < node_count()) {
+      const Process& process = physics_.processes[endpoint];
+      is_disturbed |= !process.stands() || process.pauses > 0 || process.slow();
+    }
+    if (endpoint < physics_.members)
+      is_disturbed |= !physics_.Intact(endpoint) || (settling_ && std::ranges::count(core_, endpoint) == 0);
+    disturbed_.NoteEndpoint(endpoint, is_disturbed, physics_.now);
+  }
 }
 
 // Callers are served by the first tier, or else by the members. A protocol with elections also needs a majority, which

@@ -109,6 +109,17 @@ Duration HeldUpBy(const ActiveFault& active, const Plan& plan) {
   return Times(static_cast<std::uint64_t>(most), usual);
 }
 
+// A step of a protocol: a timer fires late, and a member answers.
+Duration Step(const Plan& plan) { return AnswerOf(plan).longest + plan.clock.timer_slack.Longest(); }
+
+// How long timers of this total length may take in true time, if none is shorter than the protocol's bound on answers.
+Duration Stretched(Duration length, const Plan& plan) {
+  const Duration shortest = std::max(plan.needs.answer.value_or(length), Duration{1});
+  const auto timers = static_cast<std::uint64_t>(length / shortest) + 1;
+  const Duration drift = ShareOf(Ratio{plan.clock.max_drift_ppb}, 2 * length);
+  return length + drift + Times(timers, 2 * MeanOf(plan.clock.timer_slack)) + 2 * Step(plan);
+}
+
 }  // namespace
 
 Delay DelayOf(const LinkPlan& link, const Plan& plan) {
@@ -197,5 +208,54 @@ Duration ServeWithin(const Plan& plan, LoadSoFar load) {
   return Times(kAttempts, plan.patience + AnswerOf(plan).longest) +
          std::max(Times(plan.nodes, AskAgain(plan)), Attempts(plan)) + CatchUp(plan, load);
 }
+
+// An exchange has four packets. Once a burst has begun, only its end lets an exchange succeed.
+std::uint32_t AttemptsUnderLoss(const LinkPlan& link) {
+  constexpr std::uint32_t kMostAttempts = 1000;
+  constexpr int kPackets = 4;
+  const auto unless = [](Ratio chance, std::uint64_t parts) {
+    return parts * (Ratio::kBillion - chance.parts_per_billion) / Ratio::kBillion;
+  };
+  const bool has_bursts = link.loss_burst != LossBurst{};
+  std::uint64_t succeeds = has_bursts ? link.loss_burst.ends.parts_per_billion : Ratio::kBillion;
+  for (int packet = 0; packet < kPackets; ++packet)
+    succeeds = unless(link.loss, unless(link.corrupt, unless(link.loss_burst.begins, succeeds)));
+  std::uint64_t all_fail = Ratio::kBillion;
+  for (std::uint32_t attempts = 1; attempts <= kMostAttempts; ++attempts) {
+    all_fail = unless(Ratio{static_cast<std::uint32_t>(succeeds)}, all_fail);
+    if (all_fail == 0) return attempts;
+  }
+  return 0;
+}
+
+// A member must find its leader, and the end of their common log. It may then get a snapshot that was already on its
+// way, one that the log has outrun meanwhile, and a third. A batch that overtakes another costs two more round trips,
+// and a lost one costs a timeout.
+facts::CatchUpPromised CatchUpBounds(const Plan& plan) {
+  constexpr std::uint64_t kSnapshots = 3;
+  constexpr std::uint64_t kRoundsToJoin = 4;
+  const Duration round = 3 * Step(plan) + (IsLossy(plan.peer) ? plan.patience : Duration{});
+  const std::uint64_t pieces = std::uint64_t{plan.workload.mix.keys} + plan.workload.clients;
+  const std::uint64_t chunks = plan.needs.chunk == 0 ? 1 : pieces / plan.needs.chunk + 1;
+  const Duration join = Times(AttemptsUnderLoss(plan.peer), 2 * plan.patience + Times(kRoundsToJoin, round));
+  return {plan.patience, join + Times(kSnapshots * chunks, round), round, plan.needs.catch_up_batch};
+}
+
+facts::DetectionPromised DetectionBounds(const Plan& plan) {
+  return {Stretched(plan.needs.probe, plan), Stretched(plan.needs.suspicion, plan),
+          Times(AttemptsUnderLoss(plan.peer), Stretched(plan.patience, plan))};
+}
+
+Duration ExchangeWithin(const Plan& plan) {
+  return Times(AttemptsUnderLoss(plan.peer) + 1, plan.patience + Times(2 * plan.nodes + 4, Step(plan)));
+}
+
+// A message that is overtaken may have to wait for a heartbeat, on the way to the leader and back.
+Duration AnswerWithin(const Plan& plan) {
+  return Times(3, RequestOf(plan).longest + plan.clock.timer_slack.Longest()) + 2 * plan.needs.heartbeat +
+         plan.needs.request;
+}
+
+Duration FinishWithin(const Plan& plan) { return Times(AttemptsUnderLoss(plan.peer) + 1, Convergence(plan)); }
 
 }  // namespace sim

@@ -8,6 +8,7 @@
 #include <cstdint>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/types.h"
 #include "sim/fault.h"
 #include "sim/model/physics.h"
@@ -54,5 +55,21 @@ core::Duration SpreadWithin(const Plan& plan, LoadSoFar load);
 core::Duration LongestStall(const Plan& plan, LoadSoFar load);
 // The bound of majority-serves. 0: there is none.
 core::Duration ServeWithin(const Plan& plan, LoadSoFar load);
+
+// --- for members that no fault affects, also during the storm ---
+
+// So many exchanges in a row all fail on this link less than once in a billion tries. 1: it loses nothing. 0: there is
+// no such number. For example, a loss of 1 % takes 7 attempts, and one of 10 % takes 20.
+std::uint32_t AttemptsUnderLoss(const LinkPlan& link);
+// The bounds of member-catches-up.
+facts::CatchUpPromised CatchUpBounds(const Plan& plan);
+// The bounds of swim-detection-time.
+facts::DetectionPromised DetectionBounds(const Plan& plan);
+// The bound of member-learns and bounded-repeats.
+core::Duration ExchangeWithin(const Plan& plan);
+// The bound of no-hanging-request.
+core::Duration AnswerWithin(const Plan& plan);
+// The bound of a transaction, a saga or a clock's synchronisation.
+core::Duration FinishWithin(const Plan& plan);
 
 }  // namespace sim

@@ -11,7 +11,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/facts/member_facts.h"
-#include "protocols/core/facts/witness_facts.h"
+#include "protocols/core/facts/promise_facts.h"
 
 namespace invariants::minority_stops {
 namespace {

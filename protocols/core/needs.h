@@ -39,6 +39,18 @@ struct Needs {
   bool minority_serves = false;
   // A minority of a view stops issuing updates within the recovery timeout. Checked by minority-stops.
   bool minority_stops = false;
+  // A steady leader sends a lagging member at least this many entries a round. Checked by member-catches-up. 0: the
+  // protocol promises no such pace.
+  std::uint32_t catch_up_batch = 0;
+  // No member deposes a leader that a majority still hears, as with Raft's pre-vote. Checked by leader-kept.
+  bool resists_disruption = false;
+  // Healthy members exchange their updates within the recovery timeout. Checked by member-learns and bounded-repeats.
+  bool exchanges_updates = false;
+  // A member answers a read from its own copy of the store. Checked by latest-read.
+  bool reads_own_copy = false;
+  // A failure detector probes its members in turn. These are its longest probe and its longest suspicion. Checked by
+  // swim-detection-time and swim-no-false-suspicion. 0: the protocol states no such times.
+  Duration probe{}, suspicion{};
 
   // The parameter `name` allows an answer to take this long. The strictest such parameter is kept.
   Needs& AnswerWithin(Duration allowed, std::string_view name) {

@@ -15,6 +15,7 @@
 #include "tools/binding/availability.h"
 #include "tools/binding/backstops.h"
 #include "tools/binding/observer.h"
+#include "tools/binding/promises.h"
 #include "tools/binding/span_account.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/detection_tally.h"
@@ -156,35 +157,12 @@ using WorkloadObserver =
                           facts::OrchestratorRecovered, facts::StepApplied, facts::StepCompensated, facts::SagaEnded,
                           facts::PartyArrived, facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>>;
 
-// Whether the protocol's timeouts suit the links between members. A rare late heartbeat does too little to matter.
-bool HasTimelyMembers(const sim::Plan& plan) {
-  constexpr std::uint32_t kMostDriftPerBillion = 100'000'000;  // as for a stable leader
-  const core::Duration answer = sim::AnswerOf(plan).typical + plan.clock.timer_slack.Longest();
-  return answer <= plan.needs.answer.value_or(core::Duration::max()) &&
-         plan.clock.max_drift_ppb <= kMostDriftPerBillion && !sim::IsLossy(plan.peer) && plan.peer.bandwidth == 0;
-}
-
-// An operator may change the parameter on which a promise rests.
-bool HasSteadyConfig(const sim::Plan& plan) { return sim::Revisions(plan).empty() && plan.needs.obstacle.empty(); }
-
-// A change of members or of the leader rightly fails requests.
-bool PromisesEveryMember(const sim::Plan& plan) {
-  if (!plan.needs.every_member_serves || !plan.disk.sync || !sim::HasPatientClients(plan)) return false;
-  const sim::OperationMix& mix = plan.workload.mix;
-  const bool has_orders = plan.elects && (mix.changes != sim::Ratio{} || mix.transfers != sim::Ratio{});
-  return !has_orders && HasSteadyConfig(plan) && HasTimelyMembers(plan);
-}
-
-using Promises = std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::MinorityStops>;
-
 void SelectPromises(const sim::Plan& plan, ClientsRun& run) {
-  run.supplied = core::internal::kTagsOf<Promises>;
-  if (!PromisesEveryMember(plan)) run.silent.push_back(invariants::TagOf<facts::EveryMemberServes>());
-  const bool serves = plan.needs.minority_serves && HasSteadyConfig(plan) && sim::HasTimeForRequests(plan);
-  if (!serves) run.silent.push_back(invariants::TagOf<facts::MinorityServes>());
-  const bool stops = plan.needs.minority_stops && plan.patience > core::Duration{} && plan.disk.sync &&
-                     HasSteadyConfig(plan) && HasTimelyMembers(plan);
-  if (!stops) run.silent.push_back(invariants::TagOf<facts::MinorityStops>());
+  run.supplied = core::internal::kTagsOf<Promise>;
+  const std::vector<Promise> promises = PromisesOf(plan);
+  for (std::size_t index = 0; index < run.supplied.size(); ++index) {
+    if (std::ranges::count(promises, index, &Promise::index) == 0) run.silent.push_back(run.supplied[index]);
+  }
 }
 
 // One client makes them all, one after the other. The probes follow, and need their usual time.
@@ -238,12 +216,8 @@ absl::StatusOr<sim::Report> PlayJudged(const Job& job, const WorldOfClients& wor
 
 void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel) {
   if (run.supplied.empty()) return;
-  const auto supply = [&](const auto& promise) {
-    panel.OnSupplied(facts::kNobody, Promises(promise).index(), &promise);
-  };
-  supply(facts::EveryMemberServes{run.plan->patience});
-  supply(facts::MinorityServes{});
-  supply(facts::MinorityStops{run.plan->patience});
+  for (const Promise& promise : PromisesOf(*run.plan))
+    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, promise.index(), &fact); }, promise);
 }
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {

@@ -102,6 +102,8 @@ struct Config {
     core::Needs needs = replication::NeedsOf(*this, reads == Reads::kLease ? std::optional(max_drift) : std::nullopt);
     needs.room = std::min<std::uint64_t>(needs.room, alpha);
     needs.every_member_serves = true;
+    needs.catch_up_batch = max_batch;
+    needs.resists_disruption = true;
     return needs;
   }
 

@@ -41,14 +41,7 @@ struct Health {
   // When the link was last cut or restored in this direction.
   std::function<core::TrueTime(core::NodeId, core::NodeId)> link_since =
       [](core::NodeId /*from*/, core::NodeId /*to*/) { return core::TrueTime{}; };
-  core::Duration recovery{};  // the protocol's recovery timeout
-  // How long a member may need to catch up with a steady leader. 0: the settings give no bound.
-  core::Duration catch_up_within{};
-  // How often a member may have to try something in a row, because its links lose packets. 0: there is no bound.
-  std::uint32_t attempts = 1;
   std::uint64_t messages = 0, requests = 0;  // that nodes and clients have sent so far
-  // The interval of an idle cluster's messages. 0: the protocol or the links give no budget of messages.
-  core::Duration heartbeat{};
 };
 
 }  // namespace facts

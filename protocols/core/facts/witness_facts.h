@@ -6,6 +6,7 @@
 #include <string_view>
 #include <variant>
 
+#include "protocols/core/facts/promise_facts.h"  // as released
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 
@@ -150,14 +151,5 @@ struct RouteSeen {
 
 using OfWitness = std::variant<CallServed, CallMade, SpanDecoded, DropSeen, RefusalSeen, WaitEnded, WaitContinues,
                                AmountSeen, DecisionSeen, TraceReopened, RouteSeen>;
-
-// The protocol and the settings promise these (core::Needs). Each is supplied once, at the start of a run with clients.
-struct EveryMemberServes {
-  core::Duration recovery{};  // the protocol's recovery timeout
-};
-struct MinorityServes {};
-struct MinorityStops {
-  core::Duration within{};
-};
 
 }  // namespace facts

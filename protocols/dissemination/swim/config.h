@@ -85,7 +85,10 @@ struct Config {
   }
   core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
-    return core::Needs{}.AnswerWithin(probe_interval.min / 2, "probe_interval");
+    core::Needs needs;
+    needs.probe = probe_interval.max * (1 + std::int64_t{max_health.value_or(0)});
+    needs.suspicion = SuspicionOf(1);
+    return needs.AnswerWithin(probe_interval.min / 2, "probe_interval");
   }
 
   // --- suspicion (Lifeguard, LHA-Suspicion) -----------------------------------------------------------------

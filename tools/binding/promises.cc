@@ -1,0 +1,70 @@
+#include "tools/binding/promises.h"
+
+#include <cstdint>
+
+#include "sim/calm.h"
+#include "sim/fault.h"
+#include "sim/time_bounds.h"
+#include "sim/timeliness.h"
+
+namespace tools {
+namespace {
+
+// Whether the protocol's timeouts suit the delays between members. A rare late heartbeat does too little to matter.
+bool HasTimeForAnswers(const sim::Plan& plan) {
+  constexpr std::uint32_t kMostDriftPerBillion = 100'000'000;  // as for a stable leader
+  const core::Duration answer = sim::AnswerOf(plan).typical + plan.clock.timer_slack.Longest();
+  return answer <= plan.needs.answer.value_or(core::Duration::max()) &&
+         plan.clock.max_drift_ppb <= kMostDriftPerBillion && plan.peer.bandwidth == 0;
+}
+bool HasTimelyMembers(const sim::Plan& plan) { return HasTimeForAnswers(plan) && !sim::IsLossy(plan.peer); }
+
+// An operator may change the parameter on which a promise rests.
+bool HasSteadyConfig(const sim::Plan& plan) { return sim::Revisions(plan).empty() && plan.needs.obstacle.empty(); }
+
+// A change of members or of the leader rightly fails requests.
+bool PromisesEveryMember(const sim::Plan& plan) {
+  if (!plan.needs.every_member_serves || !plan.disk.sync || !sim::HasPatientClients(plan)) return false;
+  const sim::OperationMix& mix = plan.workload.mix;
+  const bool has_orders = plan.elects && (mix.changes != sim::Ratio{} || mix.transfers != sim::Ratio{});
+  return !has_orders && HasTimelyMembers(plan);
+}
+
+void AddPromisesOfService(const sim::Plan& plan, std::vector<Promise>& promises) {
+  if (plan.needs.minority_serves && sim::HasTimeForRequests(plan)) promises.emplace_back(facts::MinorityServes{});
+  if (plan.needs.minority_stops && plan.patience > core::Duration{} && plan.disk.sync && HasTimelyMembers(plan))
+    promises.emplace_back(facts::MinorityStops{plan.patience});
+  if (!PromisesEveryMember(plan)) return;
+  promises.emplace_back(facts::EveryMemberServes{plan.patience});
+  if (plan.patience > core::Duration{} && plan.workload.timeout >= sim::AnswerWithin(plan))
+    promises.emplace_back(facts::AnswersPromised{plan.patience});
+}
+
+// Their invariants look at the cluster about once in a recovery timeout. A look takes cubic time in the worst case.
+void AddPromisesOfPace(const sim::Plan& plan, std::vector<Promise>& promises) {
+  constexpr std::uint32_t kMostMembers = 64;
+  const core::Needs& needs = plan.needs;
+  const core::Duration recovery = plan.patience;
+  if (plan.nodes > kMostMembers || recovery == core::Duration{} || !plan.disk.sync || !HasTimeForAnswers(plan)) return;
+  if (needs.resists_disruption && sim::IsTimely(plan)) promises.emplace_back(facts::LeaderKept{recovery});
+  if (needs.catch_up_batch > 0 && sim::IsTimely(plan) && sim::HasMessageBudget(plan))
+    promises.emplace_back(facts::MessageBudget{recovery, needs.heartbeat});
+  if (sim::AttemptsUnderLoss(plan.peer) == 0) return;
+  if (needs.catch_up_batch > 0) promises.emplace_back(sim::CatchUpBounds(plan));
+  if (needs.exchanges_updates) promises.emplace_back(facts::SpreadPromised{recovery, sim::ExchangeWithin(plan)});
+  if (needs.probe > core::Duration{}) promises.emplace_back(sim::DetectionBounds(plan));
+  promises.emplace_back(facts::RecoveryPromised{recovery, sim::FinishWithin(plan)});
+}
+
+}  // namespace
+
+std::vector<Promise> PromisesOf(const sim::Plan& plan) {
+  std::vector<Promise> promises;
+  if (plan.needs.reads_own_copy) promises.emplace_back(facts::OwnCopyRead{});
+  if (!HasSteadyConfig(plan)) return promises;
+  AddPromisesOfService(plan, promises);
+  AddPromisesOfPace(plan, promises);
+  return promises;
+}
+
+}  // namespace tools
