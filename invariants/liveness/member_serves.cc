@@ -2,15 +2,18 @@
 // every other rule of progress holds while one member never serves.
 //
 // Reads and writes count apart. A failure counts only if another member has served such a request since the previous
-// one, so an election blames nobody. After a fault, the member first gets the time to catch up.
+// one, so an election blames nobody. After a fault has begun or ended, the member first gets the time to catch up. A
+// snapshot shows that it still does, and member-catches-up bounds that.
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
-#include "protocols/core/facts/witness_facts.h"
+#include "invariants/liveness/linked.h"
+#include "protocols/core/facts/promise_facts.h"
 
 namespace invariants::member_serves {
 namespace {
@@ -19,15 +22,17 @@ struct MemberServes {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no request was served";
   static constexpr std::uint32_t kFailures = 8;
+  using OptionalFacts = std::variant<facts::SnapshotRestored>;
 
   struct Request {
     core::NodeId target{};
     bool writes{};
+    core::TrueTime sent{};
   };
   struct Streak {
-    core::TrueTime first{}, last{};
-    std::uint32_t failures{};
-    std::uint64_t served_before{};  // by all members, at the last failure
+    core::TrueTime first_sent{}, first{}, last{};
+    std::uint64_t served_before{};       // by all members, at the last failure
+    core::List<core::NodeId> clients{};  // one for each failure
   };
   ByNode<Request> requests;               // by client
   ByNode<std::array<Streak, 2>> streaks;  // by member: of reads, of writes
@@ -41,19 +46,32 @@ struct MemberServes {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId client, const facts::Invoked& f) {
-    requests[client] = {f.target, f.function == facts::Operation::kWrite};
+    requests[client] = {f.target, f.function == facts::Operation::kWrite, f.at};
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId member, const facts::SnapshotRestored& /*f*/) {
+    streaks[member] = {};
     return Ruling::Noted();
   }
   Ruling On(core::NodeId client, const facts::Returned& /*f*/) {
-    StreakOf(requests[client]) = {.served_before = ++ServedLike(requests[client])};
+    Streak& streak = StreakOf(requests[client]);
+    streak.clients.clear();
+    streak.served_before = ++ServedLike(requests[client]);
     return Ruling::Fine();
   }
   Ruling On(core::NodeId client, const facts::Abandoned& f) {
     const Request& request = requests[client];
     Streak& streak = StreakOf(request);
     if (streak.served_before == ServedLike(request)) return Ruling::Noted();
-    streak = {streak.failures == 0 ? f.at : streak.first, f.at, streak.failures + 1, ServedLike(request)};
-    if (streak.failures < kFailures || streak.last - streak.first < kRecoveries * recovery) return Ruling::Noted();
+    if (streak.clients.empty()) {
+      streak.first_sent = request.sent;
+      streak.first = f.at;
+    }
+    streak.last = f.at;
+    streak.served_before = ServedLike(request);
+    streak.clients.push_back(client);
+    if (streak.clients.size() < kFailures || streak.last - streak.first < kRecoveries * recovery)
+      return Ruling::Noted();
     suspect = request;
     alarm = f.at;
     return Ruling::Noted();
@@ -62,15 +80,19 @@ struct MemberServes {
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime /*now*/) {
     alarm = core::TrueTime::max();
     const Streak streak = std::exchange(StreakOf(suspect), {});
-    const bool is_healthy = health.is_calm && std::ranges::count(health.healthy, suspect.target) > 0;
+    const auto is_linked = [&](core::NodeId client) {
+      return LinkedSince(health, client, suspect.target) <= streak.first_sent;
+    };
+    const bool is_healthy = std::ranges::count(health.healthy, suspect.target) > 0 &&
+                            (health.is_calm || std::ranges::all_of(streak.clients, is_linked));
     const bool has_caught_up =
         health.since == core::TrueTime{} ||
         (health.spread_within > core::Duration{} && streak.first >= health.since + health.spread_within);
-    if (streak.failures < kFailures || !is_healthy || !has_caught_up || !logs.IsMember(suspect.target))
+    if (streak.clients.size() < kFailures || !is_healthy || !has_caught_up || !logs.IsMember(suspect.target))
       return Ruling::Noted();
-    return Ruling::Broken(suspect.target, " failed at least ", streak.failures, suspect.writes ? " writes" : " reads",
-                          " in a row over ", streak.last - streak.first,
-                          " without any fault, while other members served them")
+    return Ruling::Broken(suspect.target, " failed at least ", streak.clients.size(),
+                          suspect.writes ? " writes" : " reads", " in a row over ", streak.last - streak.first,
+                          " while it was healthy, and other members served them")
         .With({.nodes = {suspect.target}});
   }
 
@@ -94,7 +116,7 @@ void Accepted(Story& story) { FailAtSecondNode(story, MemberServes::kFailures - 
 void Rejected(Story& story) { FailAtSecondNode(story, MemberServes::kFailures); }
 
 REGISTER_INVARIANT("member-serves", MemberServes,
-                   "without faults, no member keeps failing the requests that other members serve",
+                   "no healthy member keeps failing the requests that other members serve",
                    "Huang et al., Gray Failure (differential observability)", facts::EveryMemberServes, facts::Invoked,
                    facts::Returned, facts::Abandoned);
 

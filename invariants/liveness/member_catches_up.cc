@@ -1,0 +1,133 @@
+// Member catches up: a member that reaches a steady leader gets the entries that it lacks, whatever faults hit other
+// nodes. core-convergence demands that only at the end, when a restart or an election may have repaired the member.
+//
+// A lagging member gets a goal: the entry that the leader has applied. Its time grows with the distance to that goal.
+// The member must also reach a majority, because a ZooKeeper server finds its leader by asking one.
+#include <chrono>
+#include <cstdint>
+#include <optional>
+#include <variant>
+
+#include "invariants/by_node.h"
+#include "invariants/invariant.h"
+#include "invariants/liveness/leader_view.h"
+#include "invariants/liveness/linked.h"
+#include "protocols/core/facts/promise_facts.h"
+
+namespace invariants::member_catches_up {
+namespace {
+
+struct MemberCatchesUp {
+  static constexpr Traits kTraits = kBackstop;
+  static constexpr std::string_view kNoOccasion = "no member that reached its leader lagged behind it";
+  using OptionalFacts = std::variant<facts::MembershipAdopted>;
+
+  struct Goal {
+    core::Index index;
+    core::TrueTime since{};
+    core::Duration allowed{};
+  };
+  struct Member {
+    core::Index applied;
+    std::optional<Goal> goal;
+    bool is_leaving{};  // the leader's latest membership lacks it
+  };
+  facts::CatchUpPromised promise;
+  LeaderView leader;
+  ByNode<Member> members;
+  core::TrueTime alarm = kNever;
+
+  Ruling On(core::NodeId /*nobody*/, const facts::CatchUpPromised& f) {
+    promise = f;
+    alarm = core::TrueTime{f.recovery};
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::LeaderElected& f, core::TrueTime now) {
+    leader.On(node, f, now);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::EpochEntered& f) {
+    leader.On(node, f);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::EntryApplied& f, core::TrueTime now) {
+    leader.On(node, f, now);
+    members[node].applied = f.index;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
+    members[node].applied = f.index;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::Crashed& f) {
+    leader.On(node, f);
+    members[node].applied = {};
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::MembershipAdopted& f) {
+    for (std::uint32_t number = 0; leader.node == node && number < members.values.size(); ++number) {
+      Member& member = members.values[number];
+      member.is_leaving = !f.membership.Contains(core::NodeId{number});
+      if (member.is_leaving) member.goal.reset();
+    }
+    return Ruling::Noted();
+  }
+
+  Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime now) {
+    alarm = now + promise.recovery;
+    if (!leader.node) return Ruling::Noted();
+    const core::NodeId leading = *leader.node;
+    const core::Index furthest = members[leading].applied;
+    std::uint32_t reached = 0;
+    for (std::uint32_t number = 0; number < health.members; ++number) {
+      const core::NodeId node{number};
+      auto& [applied, goal, is_leaving] = members[node];
+      reached += goal && applied >= goal->index ? 1 : 0;
+      if (goal && (applied >= goal->index || !IsOwed(node, leading, goal->since, health, logs))) goal.reset();
+      if (!goal && applied < furthest && !is_leaving && IsOwed(node, leading, now, health, logs))
+        goal = {furthest, now, TimeFor(furthest.value - applied.value)};
+      if (!goal || leader.active - goal->since <= goal->allowed) continue;
+      return Ruling::Broken(core::Texts(node, " has applied up to ", applied, ", but its leader ", leading, " was at ",
+                                        goal->index, " already ", InMilliseconds(now - goal->since),
+                                        " ago, and no fault has affected either since; the bound is ",
+                                        InMilliseconds(goal->allowed)))
+          .With({.nodes = {node, leading}});
+    }
+    return Ruling::Fine(reached);
+  }
+
+ private:
+  [[nodiscard]] core::Duration TimeFor(std::uint64_t entries) const {
+    return promise.within + promise.round * static_cast<std::int64_t>(entries / promise.batch + 1);
+  }
+  [[nodiscard]] bool IsOwed(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
+                            const LogViews& logs) const {
+    const auto is_linked = [&](core::NodeId other) { return LinkedSince(health, node, other) <= since; };
+    return leader.elected <= since && logs.IsMember(node) && is_linked(leading) && logs.HasMajority(is_linked);
+  }
+};
+
+// n1 may take 1 s, and 1 s for each round.
+void ApplyAtLeaderUntil(Story& story, int seconds) {
+  using std::chrono_literals::operator""s;
+  story(0, facts::CatchUpPromised{1s, 1s, 1s, 8});
+  story(0, facts::MembershipAdopted{{}, core::Membership::Of(2, 2)});
+  story(0, facts::LeaderElected{{1}});
+  story(0, facts::EntryApplied{{1}, {1}, {}});
+  story(0, AllHealthy(2));
+  story.At(std::chrono::seconds(seconds));
+  story(0, facts::EntryApplied{{2}, {1}, {}});
+  story(0, AllHealthy(2));
+  story(1, facts::EntryApplied{{1}, {1}, {}});
+  story(0, AllHealthy(2));
+}
+void Accepted(Story& story) { ApplyAtLeaderUntil(story, 2); }
+void Rejected(Story& story) { ApplyAtLeaderUntil(story, 3); }
+REGISTER_INVARIANT("member-catches-up", MemberCatchesUp,
+                   "a member that reaches a steady leader catches up in time, whatever faults hit other nodes",
+                   "Raft, §5.3 (the leader retries until all followers store all entries), with a time bound",
+                   facts::CatchUpPromised, facts::LeaderElected, facts::EpochEntered, facts::EntryApplied,
+                   facts::SnapshotRestored, facts::Crashed);
+
+}  // namespace
+}  // namespace invariants::member_catches_up
