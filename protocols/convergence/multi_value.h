@@ -14,6 +14,7 @@
 #include "protocols/convergence/resolvers.h"
 #include "protocols/convergence/siblings.h"
 #include "protocols/convergence/store.h"
+#include "protocols/core/facts/sibling_facts.h"
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/pool.h"
 #include "protocols/machines/machine.h"
@@ -36,7 +37,7 @@ struct MultiValueOf {
     bool operator==(const Values&) const = default;
   };
   using Result = Values;  // before the command
-  using Fact = std::variant<>;
+  using Fact = std::variant<facts::SiblingWritten, facts::SiblingsRead>;
 
   core::Map<std::uint32_t, Siblings<std::uint64_t>> values;  // InOrder, none empty
 
@@ -69,6 +70,16 @@ struct MultiValueOf {
   std::optional<Result> Read(const Command& command) const {
     if (command.operation != Operation::kGet) return std::nullopt;
     return At(command.key);
+  }
+
+  // The replica announces the values of its clients through these.
+  template <class Announce>
+  static void AnnounceWrite(const Command& command, Announce&& announce) {
+    if (!Removes(command)) announce(facts::SiblingWritten{command.value});
+  }
+  template <class Announce>
+  static void AnnounceRead(const Command& command, const Result& result, Announce&& announce) {
+    announce(facts::SiblingsRead{Subject(command), result.siblings});
   }
 
   static core::Fingerprint Subject(const Command& command) { return core::FingerprintOf(command.key); }

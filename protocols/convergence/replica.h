@@ -77,6 +77,11 @@ using Facts = core::JoinVariants<std::variant<facts::UpdatesRecovered, facts::Up
                                               facts::UpdateRepeated, facts::UpdateAcknowledged>,
                                  core::JoinVariants<StandingFacts<M>, typename M::Fact>>;
 
+template <class M>
+concept AnnouncesValues = requires(const typename M::Command& command) {
+  M::AnnounceWrite(command, machines::internal::Ignore{});
+};
+
 // A client's last write at this node. The network may deliver the request again, even after a later one.
 template <machines::Convergent M>
 struct Served {
@@ -187,6 +192,8 @@ struct Replica {
     if (request.ordered()) return Refuse(id, env);  // there is no membership to change and no leader
     if constexpr (machines::Readable<M>) {
       if (auto result = machine.Read(request.command)) {
+        if constexpr (AnnouncesValues<M>)
+          M::AnnounceRead(request.command, *result, [&env](const auto& fact) { env.Announce(fact); });
         env.Reply(id, Reply{std::move(result), {}, {}});
         return true;
       }
@@ -204,6 +211,8 @@ struct Replica {
     Update<M> update{dot, TimeFor(request.command, env), request.command};
     if constexpr (KeepsSiblings<M>) update.past = store().SeenOf(M::Subject(request.command));
     env.Announce(facts::UpdateIssued{NameOf(dot), M::Subject(request.command)});
+    if constexpr (AnnouncesValues<M>)
+      M::AnnounceWrite(request.command, [&env](const auto& fact) { env.Announce(fact); });
     AnnounceStanding(update, env);
     auto result = machine.Apply(request.command, [&env](const auto& fact) { env.Announce(fact); });
     if constexpr (KeepsSiblings<M>) machine.Stand(update.AsSibling());
