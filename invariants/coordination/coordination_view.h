@@ -5,12 +5,15 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
 #include "invariants/invariant.h"
+#include "invariants/liveness/linked.h"
 #include "invariants/settle_time.h"
 #include "protocols/core/facts/coordination_facts.h"
+#include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/pool.h"
 
 namespace invariants {
@@ -39,6 +42,21 @@ struct Unfinished {
   }
   void EndAllAt(core::NodeId node) {
     core::EraseIf(since, [&](const auto& open) { return open.first.first == node; });
+  }
+
+  // During the storm, an activity is due once all members have been healthy for long enough.
+  [[nodiscard]] Ruling Look(std::string_view what, const facts::Health& health, core::Duration within,
+                            core::TrueTime now) const {
+    if (storm_end || !health.is_calm || health.undisturbed().empty()) return Ruling::Noted();
+    for (const auto& [open, begun] : since) {
+      const core::Duration waited = now - std::max(begun, health.since);
+      if (waited <= within) continue;
+      return Ruling::Broken(core::Texts(what, " ", open.second, " is still open at ", open.first, " after ",
+                                        InMilliseconds(waited), " without any fault; the bound is ",
+                                        InMilliseconds(within)))
+          .With({.nodes = {open.first}});
+    }
+    return Ruling::Noted();
   }
 
   // An activity that began after the storm is checked only if it has had as much time as a client's request needs.

@@ -1,4 +1,4 @@
-// Sagas end: after the storm every saga that has begun completes or is compensated.
+// Sagas end: every saga that has begun completes or is compensated, after the storm and in each long calm within it.
 #include "invariants/coordination/coordination_view.h"
 
 namespace invariants::sagas_end {
@@ -6,6 +6,9 @@ namespace {
 
 struct SagasEnd {
   static constexpr Traits kTraits = kOfHealedCore;
+  using OptionalFacts = std::variant<facts::RecoveryPromised>;
+  facts::RecoveryPromised promise;
+  core::TrueTime alarm = kNever;
   Unfinished open;
 
   Ruling On(core::NodeId node, const facts::SagaBegun& f, core::TrueTime now) {
@@ -26,6 +29,15 @@ struct SagasEnd {
     open.storm_end = now;
     return Ruling::Noted();
   }
+  Ruling On(core::NodeId /*nobody*/, const facts::RecoveryPromised& f) {
+    promise = f;
+    alarm = core::TrueTime{f.within};
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
+    alarm = now + promise.recovery;
+    return open.Look("the saga", health, promise.within, now);
+  }
   std::vector<Ruling> AtEnd() const { return open.AtEnd("the saga"); }
 };
 
@@ -40,7 +52,7 @@ void Rejected(Story& story) {
   story(0, facts::InCore{});
   story.AtEnd();
 }
-REGISTER_INVARIANT("sagas-end", SagasEnd, "after the fault phase, every saga completes or is compensated",
+REGISTER_INVARIANT("sagas-end", SagasEnd, "once the faults pause or end, every saga completes or is compensated",
                    "Garcia-Molina & Salem, Sagas, §4 and §5, with a time bound", facts::SagaBegun, facts::SagaEnded,
                    facts::OrchestratorRecovered, facts::TimeToSettle, facts::InCore);
 

@@ -1,5 +1,5 @@
 // Transactions end (AC5): after the storm no participant is in doubt, and the decision record has forgotten every
-// commit.
+// commit. During the storm, a participant is no longer in doubt once all members have been healthy for long enough.
 #include "invariants/coordination/coordination_view.h"
 #include "protocols/core/fingerprint_map.h"
 
@@ -8,6 +8,9 @@ namespace {
 
 struct TransactionsEnd {
   static constexpr Traits kTraits = kOfHealedCore;
+  using OptionalFacts = std::variant<facts::RecoveryPromised>;
+  facts::RecoveryPromised promise;
+  core::TrueTime alarm = kNever;
   Unfinished open;  // at participants
   core::Map<facts::TransactionId, core::TrueTime> recorded;
   core::FingerprintMap<bool> forgotten;
@@ -43,6 +46,15 @@ struct TransactionsEnd {
     open.storm_end = now;
     return Ruling::Noted();
   }
+  Ruling On(core::NodeId /*nobody*/, const facts::RecoveryPromised& f) {
+    promise = f;
+    alarm = core::TrueTime{f.within};
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
+    alarm = now + promise.recovery;
+    return open.Look("the prepared transaction", health, promise.within, now);
+  }
   std::vector<Ruling> AtEnd() const {
     if (std::vector<Ruling> in_doubt = open.AtEnd("the prepared transaction"); !in_doubt.empty()) return in_doubt;
     Unfinished records{{}, open.settle, open.storm_end};
@@ -64,7 +76,7 @@ void Rejected(Story& story) {
 }
 REGISTER_INVARIANT(
     "transactions-end", TransactionsEnd,
-    "after the fault phase, no transaction is in doubt or holds a lock, and every commit record is released",
+    "once the faults pause or end, no transaction stays in doubt; at the end, every commit record is released",
     "Bernstein, Hadzilacos & Goodman, Concurrency Control and Recovery, §7.3 (AC5), with a time bound",
     facts::TransactionPrepared, facts::TransactionFinished, facts::ParticipantRecovered, facts::CommitRecorded,
     facts::CommitForgotten, facts::Crashed, facts::TimeToSettle, facts::InCore);

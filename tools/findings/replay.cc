@@ -32,12 +32,12 @@ Outcome OutcomeOf(const scenarios::Expected& expected, const Replayed& replayed)
   return is_same_run ? Outcome::kReproduced : Outcome::kDiverged;
 }
 
-// Releases up to commit 92c520c9 found a lost or missing span only at the end of a run. A violation that they recorded
+// Earlier releases found a lost span or overdue work only at the end of a run. A violation that they recorded
 // is reproduced if the run reaches it when it is judged in their way.
 void TryWithoutAlarms(const scenarios::Expected& expected, Experiment& experiment, std::atomic<bool>* stop,
                       Replayed& replayed) {
   const sim::Report& report = replayed.report;
-  if (!report.spans || !report.violation || report.violation->event >= expected.event) return;
+  if (!report.violation || report.violation->event >= expected.event) return;
   experiment.scenario.plan.has_alarms = false;
   absl::StatusOr<sim::Report> again = Run(experiment, {.seed = report.seed, .stop = stop});
   if (!Violates(again, expected.monitor) || !HasDigest(*again, expected)) {
