@@ -440,10 +440,15 @@ void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   const auto requests = static_cast<std::int64_t>(draw.Magnitude(150, 3000));
   const Duration think = Rounded(std::clamp<Duration>(storm_ / requests * clients, 100us, timeout_));
   if (workload.think().empty()) workload.set_think(RangeText(think / 5, think));
-  if (workload.timeout().empty()) workload.set_timeout(core::FormatDuration(DrawTimeout(draw)));
+  // Only a client that waits for the slowest answer can tell that a member has forgotten its request.
+  constexpr int kPatientRoundTrips = 50;
+  const bool is_patient = scales_ && needs_.every_member_serves && Of("patient clients").Chance(12);
+  const Duration more = is_patient ? Rounded(kPatientRoundTrips * round_trip() + 2 * needs_.heartbeat) : 0s;
+  if (workload.timeout().empty())
+    workload.set_timeout(core::FormatDuration(std::min<Duration>(DrawTimeout(draw) + more, 24h)));
   DrawMix(workload);
   // Clients that stay with a good member would never notice a bad one.
-  const bool roams = features_.Has(SwarmFeature::kCalmStart) && Of("roaming").Chance(50);
+  const bool roams = (is_patient || features_.Has(SwarmFeature::kCalmStart)) && Of("roaming").Chance(50);
   const bool may_lag = given_.swarm().explore() && KeepsShortLog(scenario_.cluster());
   if (roams && needs_.every_member_serves && !workload.sticky() && !may_lag) workload.set_roaming(true);
 }

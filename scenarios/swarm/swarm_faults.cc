@@ -125,6 +125,23 @@ class Storm {
     DrawReplacement();
   }
 
+  // Other drawn faults aim at members or tiers, and hit an application only if it happens to be their trigger.
+  void DrawAtApplications(bool may_move_clocks, bool may_delay) {
+    constexpr std::array kOfClocks{"clock_step",  "clock_step",   "clock_strobe", "clock_freeze",
+                                   "clock_drift", "clock_wander", "leap_second",  "clock_discipline"};
+    constexpr std::array kOthers{
+        "pause",        "hang",        "slow_cpu",           "partition",         "clog",
+        "packet_delay", "packet_loss", "packet_duplication", "packet_reordering", "connection_reset"};
+    Stream draw = Of("faults at applications");
+    const auto add = [&](std::string_view name, bool may, std::uint32_t percent) {
+      if (!draw.Chance(percent) || !may || !Allows(name)) return;
+      const auto kind = std::ranges::find(sim::FaultKinds(), name, &sim::FaultKind::name);
+      DrawRecurring(**kind, kAllKinds.front(), "application's ", "application");
+    };
+    add(draw.OneOf(kOfClocks), may_move_clocks, 50);
+    add(draw.OneOf(kOthers), may_delay, 35);
+  }
+
  private:
   Stream Of(std::string_view part) { return {chooser_, part}; }
   [[nodiscard]] bool Allows(std::string_view kind) const { return AllowsFault(scenario_, kind); }
@@ -151,12 +168,13 @@ class Storm {
       AddHandovers({warm_up, conditions_.storm}, pace, scenario_);
   }
 
-  void DrawRecurring(const sim::FaultKind& kind, const Usage& usage, const std::string& which) {
+  void DrawRecurring(const sim::FaultKind& kind, const Usage& usage, const std::string& which,
+                     const char* target = nullptr) {
     const std::string part = which + std::string(kind.name);
     Stream draw = Of(part);
     Fault& fault = Add(kind.name);
     if (draw.Chance(40)) DrawTrigger(draw, conditions_, fault);
-    DrawTarget(draw, usage, fault);
+    target == nullptr ? DrawTarget(draw, usage, fault) : fault.add_targets(target);
     DrawState(draw, conditions_.names, fault);
     // The defaults give a kind's plainest form: a partition isolates its victims, a crash loses unsynced records.
     const bool is_plain = !usage.kind.empty() && draw.Chance(40);
@@ -343,6 +361,13 @@ class Storm {
 
 void DrawFaults(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
   Storm(chooser, conditions, scenario).Draw();
+}
+
+void DrawFaultsAtApplications(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
+  const auto& tiers = scenario.traces().tiers();
+  const bool limits_skew = !scenario.expect().max_clock_skew().empty() ||
+                           std::ranges::any_of(tiers, &faultline::scenarios::Tier::has_assemble);
+  Storm(chooser, conditions, scenario).DrawAtApplications(!limits_skew, scenario.expect().max_dropped().empty());
 }
 
 }  // namespace scenarios
