@@ -1,6 +1,7 @@
 #include "tools/views/report_text.h"
 
 #include <algorithm>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -151,6 +152,23 @@ std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
            (s.unknown > core::Duration{} ? "at most " : "") + share + "\n";
   }
   return Label("available") + share + ", longest outage " + outage + start + "\n";
+}
+
+// The lag is explained by the faults of its time, or else judged by an invariant.
+std::string BehindLine(const sim::LagReport& lag, const sim::Report& report) {
+  std::set<std::string> kinds;
+  for (const sim::FaultWindow& window : report.windows) {
+    if (window.begin < lag.from + lag.length && window.end > lag.from) kinds.insert(window.kind);
+  }
+  const auto judge = std::ranges::find(report.monitors, "member-catches-up", &sim::MonitorReport::name);
+  std::string why = "without any fault; member-catches-up does not apply";
+  if (judge != report.monitors.end() && judge->outcome != sim::Outcome::kInconclusive)
+    why = judge->outcome == sim::Outcome::kHolds ? "without any fault; member-catches-up allows that"
+                                                 : "without any fault";
+  if (!kinds.empty()) why = "during " + absl::StrJoin(kinds, ", ");
+  return absl::StrCat(Label("behind"), NameOfNode(report.node_names, core::Number(lag.node)),
+                      " lagged behind the other nodes for ", Rounded(lag.length), ", starting at ", Rounded(lag.from),
+                      ", ", why, "\n");
 }
 
 std::string DiskLines(const sim::DiskCounts& d, std::uint64_t halted) {
@@ -342,11 +360,7 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
   if (report.needed_lossless_phase)
     text += Label("stalled") + "work was pending after the fault phase, so the links stopped losing packets\n";
-  if (report.behind) {
-    text += Label("behind") + NameOfNode(report.node_names, core::Number(report.behind->node)) +
-            " lagged behind the other nodes for " + Rounded(report.behind->length) + ", starting at " +
-            Rounded(report.behind->from) + "\n";
-  }
+  if (report.behind) text += BehindLine(*report.behind, report);
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
   if (report.spans && report.spans->fates.partial + report.spans->fates.lost + report.spans->fates.sampled_out > 0)
     text += Label("traces") + TraceFatesText(report.spans->fates) + "\n";
