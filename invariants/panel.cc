@@ -54,9 +54,10 @@ std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::MinorityServes>(tag))
     return "no service by a minority is promised with these links, clients and settings";
   if (IsOf<facts::MinorityStops>(tag)) return "no minority is promised to stop with these links, disks and settings";
-  if (IsOf<facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget, facts::OwnCopyRead>(tag))
+  if (IsOf<facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget, facts::OwnCopyRead, facts::RefusalsPromised,
+           facts::PromptnessPromised>(tag))
     return "the protocol does not promise it with these links, clients and settings";
-  if (IsOf<facts::CatchUpPromised, facts::SpreadPromised, facts::DetectionPromised>(tag))
+  if (IsOf<facts::CatchUpPromised, facts::SpreadPromised, facts::DetectionPromised, facts::RecoveryPromised>(tag))
     return "no such pace is promised with these links, clients and settings";
   if (Holds(kTagsOf<facts::OfWitness>, tag)) return "the run has no simulated collectors";
   if (IsOf<facts::SpansAudited>(tag)) return "no program makes its own spans";

@@ -237,8 +237,8 @@ facts::CatchUpPromised CatchUpBounds(const Plan& plan) {
   const Duration round = 3 * Step(plan) + (IsLossy(plan.peer) ? plan.patience : Duration{});
   const std::uint64_t pieces = std::uint64_t{plan.workload.mix.keys} + plan.workload.clients;
   const std::uint64_t chunks = plan.needs.chunk == 0 ? 1 : pieces / plan.needs.chunk + 1;
-  const Duration join = Times(AttemptsUnderLoss(plan.peer), 2 * plan.patience + Times(kRoundsToJoin, round));
-  return {plan.patience, join + Times(kSnapshots * chunks, round), round, plan.needs.catch_up_batch};
+  const Duration join = Times(AttemptsUnderLoss(plan.peer), plan.patience + Times(kRoundsToJoin, round));
+  return {plan.patience, join, round, plan.needs.catch_up_batch, Times(kSnapshots * chunks, round)};
 }
 
 facts::DetectionPromised DetectionBounds(const Plan& plan) {
@@ -248,6 +248,13 @@ facts::DetectionPromised DetectionBounds(const Plan& plan) {
 
 Duration ExchangeWithin(const Plan& plan) {
   return Times(AttemptsUnderLoss(plan.peer) + 1, plan.patience + Times(2 * plan.nodes + 4, Step(plan)));
+}
+
+// Twice the time of a packet and of the two syncs that may hold it up, since either has a tail beyond its "longest".
+Duration DeliveryWithin(const Plan& plan) {
+  Duration far{};
+  for (const FarLink& link : plan.far_links) far = std::max(far, link.delay);
+  return 2 * (DelayOf(plan.client, plan).longest + far + 2 * plan.disk.sync_latency.Longest());
 }
 
 // A message that is overtaken may have to wait for a heartbeat, on the way to the leader and back.

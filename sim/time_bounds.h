@@ -67,6 +67,8 @@ facts::CatchUpPromised CatchUpBounds(const Plan& plan);
 facts::DetectionPromised DetectionBounds(const Plan& plan);
 // The bound of member-learns and bounded-repeats.
 core::Duration ExchangeWithin(const Plan& plan);
+// The bound of prompt-refusal: until a request has reached its node, or the reply its client.
+core::Duration DeliveryWithin(const Plan& plan);
 // The bound of no-hanging-request.
 core::Duration AnswerWithin(const Plan& plan);
 // The bound of a transaction, a saga or a clock's synchronisation.

@@ -61,7 +61,7 @@ struct Config {
   // in progress.
   core::Duration RecoveryTimeout() const { return poll.max * static_cast<std::int64_t>(ClockSync::kSamples + 1); }
   core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
-  [[nodiscard]] core::Needs Needs() const { return core::Needs{}.AnswerWithin(poll.min / 2, "poll"); }
+  [[nodiscard]] core::Needs Needs() const { return core::Needs{}.AnswerWithin(poll.min / 2, "poll").Prompt(); }
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

@@ -28,7 +28,7 @@ struct Config : coordination::PartySettings {
   std::uint32_t Unreplicated() const { return Workers().count; }
   std::uint32_t Electorate() const { return Service().replicas; }
   core::Duration RecoveryTimeout() const { return Election() + ttl + wait; }
-  core::Needs Needs() const { return NeedsFor(2 * Round() + ttl / 3); }
+  core::Needs Needs() const { return NeedsFor(2 * Round() + ttl / 3).Prompt(); }
 };
 
 // The sender waits in this generation.

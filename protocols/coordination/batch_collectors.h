@@ -48,7 +48,9 @@ struct Config : coordination::PartySettings {
   std::uint32_t Unreplicated() const { return nodes; }  // every trace needs every collector
   std::uint32_t Electorate() const { return Service().replicas; }
   core::Duration RecoveryTimeout() const { return Election() + wait + vote_timeout + 4 * retry; }
-  core::Needs Needs() const { return NeedsFor(2 * (Round() + retry)).AnswerWithin(vote_timeout / 2, "vote_timeout"); }
+  core::Needs Needs() const {
+    return NeedsFor(2 * (Round() + retry)).AnswerWithin(vote_timeout / 2, "vote_timeout").Prompt();
+  }
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

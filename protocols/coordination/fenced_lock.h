@@ -49,7 +49,7 @@ struct Config : coordination::SessionSettings {
   core::Duration Section() const { return retry + coordination::Times(writes, work.max + retry / 2); }
   core::Duration RecoveryTimeout() const { return Election() + ttl + Section(); }
   core::Needs Needs() const {
-    core::Needs needs = NeedsFor(coordination::Times(Others().count, Section()));
+    core::Needs needs = NeedsFor(coordination::Times(Others().count, Section())).Prompt();
     if (2 * work.max > ttl) needs.obstacle = "work is above half of `ttl`, and a holder works only within its lease";
     return needs;
   }

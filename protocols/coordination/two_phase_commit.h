@@ -61,7 +61,7 @@ struct Config : coordination::ServiceSettings {
   std::uint32_t Unreplicated() const { return Replicated() ? Shards().count : nodes; }
   std::uint32_t Electorate() const { return Coordinators().count; }
   core::Duration RecoveryTimeout() const { return (Replicated() ? Election() : 0s) + vote_timeout + 4 * retry; }
-  core::Needs Needs() const { return NeedsFor(2 * retry).AnswerWithin(vote_timeout / 2, "vote_timeout"); }
+  core::Needs Needs() const { return NeedsFor(2 * retry).AnswerWithin(vote_timeout / 2, "vote_timeout").Prompt(); }
   template <class F>
   void ForEachSilentFact(F&& f) const {
     if (Replicated()) return;

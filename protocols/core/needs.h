@@ -51,6 +51,15 @@ struct Needs {
   // A failure detector probes its members in turn. These are its longest probe and its longest suspicion. Checked by
   // swim-detection-time and swim-no-false-suspicion. 0: the protocol states no such times.
   Duration probe{}, suspicion{};
+  // Undisturbed nodes act at once, and not at their next timeout. They refuse their waiting clients in a new epoch,
+  // campaign when told to take over, pass an abort on, and renew their sessions. Checked by the invariants that
+  // docs/development/liveness.md lists under "Prompt nodes".
+  bool is_prompt = false;
+
+  Needs& Prompt() {
+    is_prompt = true;
+    return *this;
+  }
 
   // The parameter `name` allows an answer to take this long. The strictest such parameter is kept.
   Needs& AnswerWithin(Duration allowed, std::string_view name) {

@@ -70,7 +70,7 @@ struct Config {
     core::Needs needs;
     needs.every_member_serves = true;
     needs.minority_serves = convergence::AcksOf(*this) == 1;
-    needs.exchanges_updates = needs.reads_own_copy = true;
+    needs.exchanges_updates = needs.reads_own_copy = needs.is_prompt = true;
     return needs;
   }
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }

@@ -34,10 +34,13 @@ void AddPromisesOfService(const sim::Plan& plan, std::vector<Promise>& promises)
   if (plan.needs.minority_serves && sim::HasTimeForRequests(plan)) promises.emplace_back(facts::MinorityServes{});
   if (plan.needs.minority_stops && plan.patience > core::Duration{} && plan.disk.sync && HasTimelyMembers(plan))
     promises.emplace_back(facts::MinorityStops{plan.patience});
+  const bool has_plain_links = !sim::IsLossy(plan.client) && plan.client.bandwidth == 0;
+  if (plan.needs.is_prompt && has_plain_links)
+    promises.emplace_back(facts::RefusalsPromised{sim::DeliveryWithin(plan)});
   if (!PromisesEveryMember(plan)) return;
   promises.emplace_back(facts::EveryMemberServes{plan.patience});
-  if (plan.patience > core::Duration{} && plan.workload.timeout >= sim::AnswerWithin(plan))
-    promises.emplace_back(facts::AnswersPromised{plan.patience});
+  if (plan.needs.is_prompt && plan.workload.timeout >= sim::AnswerWithin(plan))
+    promises.emplace_back(facts::AnswersPromised{plan.patience, sim::AnswerWithin(plan)});
 }
 
 // Their invariants look at the cluster about once in a recovery timeout. A look takes cubic time in the worst case.
@@ -53,7 +56,9 @@ void AddPromisesOfPace(const sim::Plan& plan, std::vector<Promise>& promises) {
   if (needs.catch_up_batch > 0) promises.emplace_back(sim::CatchUpBounds(plan));
   if (needs.exchanges_updates) promises.emplace_back(facts::SpreadPromised{recovery, sim::ExchangeWithin(plan)});
   if (needs.probe > core::Duration{}) promises.emplace_back(sim::DetectionBounds(plan));
+  if (!needs.is_prompt) return;
   promises.emplace_back(facts::RecoveryPromised{recovery, sim::FinishWithin(plan)});
+  if (!sim::IsLossy(plan.peer)) promises.emplace_back(facts::PromptnessPromised{recovery, sim::AnswerOf(plan).longest});
 }
 
 }  // namespace

@@ -9,10 +9,10 @@
 
 namespace tools {
 
-using Promise =
-    std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::MinorityStops, facts::CatchUpPromised,
-                 facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget, facts::SpreadPromised,
-                 facts::OwnCopyRead, facts::DetectionPromised, facts::RecoveryPromised>;
+using Promise = std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::MinorityStops,
+                             facts::CatchUpPromised, facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget,
+                             facts::SpreadPromised, facts::OwnCopyRead, facts::DetectionPromised,
+                             facts::RecoveryPromised, facts::RefusalsPromised, facts::PromptnessPromised>;
 
 // For a run with clients.
 std::vector<Promise> PromisesOf(const sim::Plan& plan);

@@ -103,6 +103,7 @@ struct Config {
     needs.room = std::min<std::uint64_t>(needs.room, alpha);
     needs.every_member_serves = true;
     needs.catch_up_batch = max_batch;
+    needs.is_prompt = true;
     needs.resists_disruption = true;
     return needs;
   }

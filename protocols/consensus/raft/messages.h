@@ -96,6 +96,7 @@ struct Config {
     core::Needs needs = replication::NeedsOf(*this, reads == Reads::kLease ? std::optional(max_drift) : std::nullopt);
     needs.every_member_serves = true;
     needs.catch_up_batch = max_batch;
+    needs.is_prompt = true;
     needs.resists_disruption = pre_vote == Switch::kOn;
     return needs;
   }

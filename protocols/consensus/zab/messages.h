@@ -101,6 +101,7 @@ struct Config {
     needs.timeout = "tick";
     needs.every_member_serves = needs.resists_disruption = SteadyUnderLoad();
     needs.catch_up_batch = max_batch;
+    needs.is_prompt = true;
     needs.keeps_leader = std::min(init_limit, sync_limit) > 2;  // two ticks may pass between two pings
     if (counter_limit.value_or(2) < 2) needs.obstacle = "counter_limit ends an epoch with its first transaction";
     if (sync_limit <= 2) needs.obstacle = "sync_limit is below 3, and two ticks may pass between two pings";

@@ -49,7 +49,7 @@ struct Config {
   core::Duration Saga() const { return coordination::Times(3 * Steps(), retry); }
   core::Duration RecoveryTimeout() const { return Saga() + coordination::Times(attempts, retry); }
   core::Needs Needs() const {
-    core::Needs needs{.drift = {}, .clients = {}, .request = Saga() / 3};
+    core::Needs needs{.drift = {}, .clients = {}, .request = Saga() / 3, .is_prompt = true};
     if (busy.value_or(4) < 4) needs.obstacle = "busy makes a third of the compensations fail, or more";
     return needs.AnswerWithin(retry / 2, "retry");
   }

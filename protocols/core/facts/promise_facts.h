@@ -22,13 +22,22 @@ struct MinorityStops {
 struct CatchUpPromised {
   core::Duration recovery{}, within{}, round{};
   std::uint32_t batch = 1;
+  core::Duration snapshots{};  // more, if the leader may have compacted entries that the member lacks
 };
 struct LeaderKept {
   core::Duration recovery{};
 };
-// A member that has begun to serve answers each request before its client times out.
+// A steady member answers each request `within` this time, which is before its client times out.
 struct AnswersPromised {
-  core::Duration recovery{};
+  core::Duration recovery{}, within{};
+};
+// The clients' links lose nothing, and a request or its reply takes at most this long.
+struct RefusalsPromised {
+  core::Duration delivery{};
+};
+// The members' links lose nothing, and a message and its answer take at most this long.
+struct PromptnessPromised {
+  core::Duration recovery{}, answer{};
 };
 // The links deliver each message once and in order, and an idle cluster sends messages at this interval.
 struct MessageBudget {
