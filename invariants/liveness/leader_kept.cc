@@ -1,8 +1,10 @@
 // Leader kept: no member deposes a leader that a majority still hears. A member that returns from a partition, or that
 // cannot reach the leader, first asks whether it could win. leader-under-load checks only the time without faults.
 //
-// A fault may have kept a won poll from its candidate, so the candidate must have been undisturbed too. A change of the
-// members or of the leader ends the check, since the removed members may elect one of their own.
+// A fault may have kept a won poll from its candidate, so the candidate must have been undisturbed too, or have lost
+// its polls in a restart. A change of the members or of the leader ends the check, since removed members may elect
+// their own.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <variant>
@@ -28,6 +30,7 @@ struct LeaderKept {
   core::Duration recovery{};
   LeaderView leader, deposed;
   ByNode<Following> following;
+  ByNode<core::TrueTime> restarted;
   core::NodeId candidate{};
   bool has_orders{};
   core::TrueTime alarm = kNever;
@@ -57,6 +60,10 @@ struct LeaderKept {
     following[node] = {};
     return Ruling::Noted();
   }
+  Ruling On(core::NodeId node, const facts::Restarted& /*f*/, core::TrueTime now) {
+    restarted[node] = now;
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId node, const facts::LeaderFollowed& f, core::TrueTime now) {
     following[node] = {f.epoch, now};
     return Ruling::Noted();
@@ -81,10 +88,21 @@ struct LeaderKept {
       return follower.epoch == deposed.epoch && follower.since <= by && LinkedSince(health, old, node) <= by;
     };
     const bool may_have_late_copies = health.undisturbed().empty();
-    if (may_have_late_copies || health.undisturbed_since(candidate) > by || !hears(old) || !logs.HasMajority(hears))
+    if (may_have_late_copies || MayHaveOldPoll(health, by) || !hears(old) || !logs.HasMajority(hears))
       return Ruling::Fine();
     return Ruling::Broken(candidate, " begins an election, although a majority has been hearing the leader ", old,
                           " of ", deposed.epoch, " for more than a recovery timeout");
+  }
+
+ private:
+  // A partition may hold the answers back until it ends. A restarted node waits longer than this before its first poll.
+  bool MayHaveOldPoll(const facts::Health& health, core::TrueTime by) {
+    const core::TrueTime since = std::max(by, restarted[candidate] + recovery / 4);
+    for (std::uint32_t number = 0; number < health.members; ++number) {
+      const core::NodeId voter{number};
+      if (!health.is_cut(voter, candidate) && health.link_since(voter, candidate) > since) return true;
+    }
+    return health.undisturbed_since(candidate) > since;
   }
 };
 
@@ -104,7 +122,7 @@ REGISTER_INVARIANT("leader-kept", LeaderKept,
                    "on a timely network, no member deposes a leader that a majority still hears",
                    "Ongaro's thesis, §4.2.3 and §9.6 (preventing disruptions when a server rejoins)", facts::LeaderKept,
                    facts::LeaderElected, facts::LeaderFollowed, facts::EpochEntered, facts::EntryApplied,
-                   facts::Crashed);
+                   facts::Crashed, facts::Restarted);
 
 }  // namespace
 }  // namespace invariants::leader_kept

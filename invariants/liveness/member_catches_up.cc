@@ -20,15 +20,15 @@ namespace {
 struct MemberCatchesUp {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no member that reached its leader lagged behind it";
-  using OptionalFacts = std::variant<facts::MembershipAdopted>;
+  using OptionalFacts = std::variant<facts::MembershipAdopted, facts::SnapshotTaken>;
 
   struct Goal {
     core::Index index;
     core::TrueTime since{};
-    core::Duration allowed{};
+    core::Index from;  // the member had applied this much
   };
   struct Member {
-    core::Index applied;
+    core::Index applied, snapshot;
     std::optional<Goal> goal;
     bool is_leaving{};  // the leader's latest membership lacks it
   };
@@ -56,7 +56,11 @@ struct MemberCatchesUp {
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
-    members[node].applied = f.index;
+    members[node].applied = members[node].snapshot = f.index;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SnapshotTaken& f) {
+    members[node].snapshot = f.index;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::Crashed& f) {
@@ -74,31 +78,32 @@ struct MemberCatchesUp {
   }
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime now) {
-    alarm = now + promise.recovery;
+    alarm = now + promise.recovery / 2;
     if (!leader.node) return Ruling::Noted();
     const core::NodeId leading = *leader.node;
-    const core::Index furthest = members[leading].applied;
+    const core::Index furthest = members[leading].applied, compacted = members[leading].snapshot;
     std::uint32_t reached = 0;
     for (std::uint32_t number = 0; number < health.members; ++number) {
       const core::NodeId node{number};
-      auto& [applied, goal, is_leaving] = members[node];
+      auto& [applied, snapshot, goal, is_leaving] = members[node];
       reached += goal && applied >= goal->index ? 1 : 0;
       if (goal && (applied >= goal->index || !IsOwed(node, leading, goal->since, health, logs))) goal.reset();
       if (!goal && applied < furthest && !is_leaving && IsOwed(node, leading, now, health, logs))
-        goal = {furthest, now, TimeFor(furthest.value - applied.value)};
-      if (!goal || leader.active - goal->since <= goal->allowed) continue;
+        goal = {furthest, now, applied};
+      if (!goal || leader.active - goal->since <= TimeFor(*goal, compacted)) continue;
       return Ruling::Broken(core::Texts(node, " has applied up to ", applied, ", but its leader ", leading, " was at ",
                                         goal->index, " already ", InMilliseconds(now - goal->since),
                                         " ago, and no fault has affected either since; the bound is ",
-                                        InMilliseconds(goal->allowed)))
+                                        InMilliseconds(TimeFor(*goal, compacted))))
           .With({.nodes = {node, leading}});
     }
     return Ruling::Fine(reached);
   }
 
  private:
-  [[nodiscard]] core::Duration TimeFor(std::uint64_t entries) const {
-    return promise.within + promise.round * static_cast<std::int64_t>(entries / promise.batch + 1);
+  [[nodiscard]] core::Duration TimeFor(const Goal& goal, core::Index compacted) const {
+    const auto rounds = static_cast<std::int64_t>((goal.index.value - goal.from.value) / promise.batch + 1);
+    return promise.within + promise.round * rounds + (compacted > goal.from ? promise.snapshots : core::Duration{});
   }
   [[nodiscard]] bool IsOwed(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
                             const LogViews& logs) const {

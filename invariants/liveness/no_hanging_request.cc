@@ -3,16 +3,20 @@
 //
 // One request may be unlucky, and one slow sync delays all concurrent requests. So it takes several timeouts, one after
 // the other, while no fault begins or ends and no election begins. Reads and writes count apart.
+//
+// A request that has waited for a new view is due as soon as that view has the healthy members.
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 
 namespace invariants::no_hanging_request {
@@ -22,7 +26,8 @@ struct NoHangingRequest {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no request was served";
   static constexpr std::uint32_t kTimeouts = 3;
-  using OptionalFacts = std::variant<facts::EpochEntered, facts::LeaderFollowed, facts::SnapshotRestored>;
+  using Unsettling = std::variant<facts::EpochEntered, facts::LeaderFollowed, facts::SnapshotRestored>;
+  using OptionalFacts = core::JoinVariants<Unsettling, std::variant<facts::ViewInstalled>>;
 
   struct Request {
     core::NodeId target{};
@@ -35,20 +40,29 @@ struct NoHangingRequest {
     std::array<core::NodeId, kTimeouts> clients{};
     std::uint32_t timeouts{};
   };
-  core::Duration recovery{};
+  facts::AnswersPromised promise;
   ByNode<Request> requests;              // by client
   ByNode<std::array<Watch, 2>> watches;  // by member: of reads, of writes
   core::TrueTime unsettled{};            // the last step of an election, or the last snapshot that a node loaded
+  ByNode<facts::ViewInstalled> views;
+  core::TrueTime installed{};  // the last view at any node
   Request suspect;
+  std::optional<core::NodeId>
+      outwaited;  // the client of the suspect, if that has outlasted the last view's installation
   core::TrueTime alarm = kNever;
 
   Ruling On(core::NodeId /*nobody*/, const facts::AnswersPromised& f) {
-    recovery = f.recovery;
+    promise = f;
     return Ruling::Noted();
   }
-  template <core::AlternativeOf<OptionalFacts> F>
+  template <core::AlternativeOf<Unsettling> F>
   Ruling On(core::NodeId /*node*/, const F& /*f*/, core::TrueTime now) {
     unsettled = now;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::ViewInstalled& f, core::TrueTime now) {
+    views[node] = f;
+    installed = now;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId client, const facts::Invoked& f) {
@@ -62,23 +76,27 @@ struct NoHangingRequest {
   }
   Ruling On(core::NodeId client, const facts::Abandoned& f) {
     const Request& request = requests[client];
+    if (f.reason != facts::AbandonReason::kTimedOut) return Ruling::Noted();
+    if (request.sent < installed && installed + promise.within <= f.at) {
+      outwaited = client;
+      return Suspect(request, f.at);
+    }
     Watch& watch = WatchOf(request);
     const bool is_next = request.sent >= std::max(watch.served, watch.last_timeout) && watch.timeouts < kTimeouts;
-    if (f.reason != facts::AbandonReason::kTimedOut || !is_next) return Ruling::Noted();
+    if (!is_next) return Ruling::Noted();
     watch.last_timeout = f.at;
     watch.clients[watch.timeouts++] = client;
-    if (watch.timeouts < kTimeouts) return Ruling::Noted();
-    suspect = request;
-    alarm = f.at;
-    return Ruling::Noted();
+    return watch.timeouts < kTimeouts ? Ruling::Noted() : Suspect(request, f.at);
   }
 
-  Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime /*now*/) {
+  Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime now) {
     alarm = kNever;
+    if (const std::optional<core::NodeId> client = std::exchange(outwaited, std::nullopt))
+      return JudgeAfterView(*client, health, now);
     const Watch watch = std::exchange(WatchOf(suspect), {});
     const core::NodeId member = suspect.target;
     const auto is_linked = [&](core::NodeId client) { return LinkedSince(health, client, member) <= watch.served; };
-    const bool is_steady = std::max(health.since, unsettled) + kRecoveries * recovery <= watch.served;
+    const bool is_steady = std::max(health.since, unsettled) + kRecoveries * promise.recovery <= watch.served;
     if (watch.timeouts < kTimeouts || !is_steady || std::ranges::count(health.healthy, member) == 0 ||
         !logs.IsMember(member) || !std::ranges::all_of(watch.clients, is_linked))
       return Ruling::Noted();
@@ -90,6 +108,22 @@ struct NoHangingRequest {
  private:
   static constexpr int kRecoveries = 2;  // for the other members to return, whose acknowledgements it may need
 
+  Ruling Suspect(const Request& request, core::TrueTime now) {
+    suspect = request;
+    alarm = now;
+    return Ruling::Noted();
+  }
+  Ruling JudgeAfterView(core::NodeId client, const facts::Health& health, core::TrueTime now) {
+    const core::NodeId member = suspect.target;
+    const auto has_right_view = [&](core::NodeId node) {
+      return std::ranges::is_permutation(views[node].members, health.healthy);
+    };
+    if (health.since > installed || LinkedSince(health, client, member) >= suspect.sent ||
+        std::ranges::count(health.healthy, member) == 0 || !std::ranges::all_of(health.healthy, has_right_view))
+      return Ruling::Noted();
+    return Ruling::Broken(member, " lets a request time out ", InMilliseconds(now - installed),
+                          " after all healthy members installed view ", views[member].view);
+  }
   Watch& WatchOf(const Request& request) { return watches[request.target][request.writes ? 1 : 0]; }
 };
 
