@@ -1,9 +1,12 @@
 // View follows health: once the faults have not changed for a while, the view of each healthy member has exactly the
 // healthy members. So no live member is excluded, each silent one is, and each that returns is admitted. one-view
 // demands that only at the end.
+//
+// Sooner than that, a new view keeps each member that has reached all the others since the previous view.
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <utility>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
@@ -18,12 +21,21 @@ struct ViewFollowsHealth {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no majority was healthy for long enough";
 
+  struct View {
+    facts::ViewInstalled installed;
+    core::TrueTime since{};  // when the first node installed it
+  };
   facts::RecoveryPromised promise;
+  core::Duration answer{};
+  View latest, previous;
+  bool is_judged = true;  // the change between these two
   ByNode<facts::ViewInstalled> views;
   core::TrueTime alarm = kNever;
 
-  // It says that the protocol excludes silent members, and that the links lose nothing.
-  static Ruling On(core::NodeId /*nobody*/, const facts::MinorityStops& /*f*/) { return Ruling::Noted(); }
+  Ruling On(core::NodeId /*nobody*/, const facts::PromptnessPromised& f) {
+    answer = f.answer;
+    return Ruling::Noted();
+  }
   Ruling On(core::NodeId /*nobody*/, const facts::RecoveryPromised& f) {
     promise = f;
     alarm = core::TrueTime{f.recovery};
@@ -31,13 +43,19 @@ struct ViewFollowsHealth {
   }
   Ruling On(core::NodeId node, const facts::ViewInstalled& f, core::TrueTime now) {
     views[node] = f;
-    if (now.time_since_epoch() > promise.within) alarm = now;
+    if (f.view <= latest.installed.view) return Ruling::Noted();
+    previous = std::exchange(latest, {f, now});
+    is_judged = f.view != previous.installed.view + 1;
+    alarm = now;
     return Ruling::Noted();
   }
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
     alarm = now + promise.recovery;
     const bool may_have_late_copies = health.undisturbed().empty();
+    if (!std::exchange(is_judged, true) && !may_have_late_copies) {
+      if (Ruling ruling = JudgeChange(health, now); ruling.broken()) return ruling;
+    }
     if (now - health.since <= promise.within || may_have_late_copies) return Ruling::Noted();
     for (const core::NodeId node : health.healthy) {
       const facts::ViewInstalled& installed = views[node];
@@ -49,6 +67,22 @@ struct ViewFollowsHealth {
           .With({.nodes = {node}});
     }
     return Ruling::Fine(static_cast<std::uint32_t>(health.healthy.size()));
+  }
+
+ private:
+  [[nodiscard]] Ruling JudgeChange(const facts::Health& health, core::TrueTime now) const {
+    const core::TrueTime by = std::max(previous.since - answer, now - promise.recovery);
+    for (const core::NodeId member : previous.installed.members) {
+      const auto is_linked = [&](core::NodeId other) { return LinkedSince(health, member, other) <= by; };
+      if (std::ranges::count(latest.installed.members, member) > 0 ||
+          !std::ranges::all_of(previous.installed.members, is_linked))
+        continue;
+      return Ruling::Broken(core::Texts("view ", latest.installed.view, " excludes ", member,
+                                        ", although that member has reached all of ", previous.installed.members,
+                                        " for ", InMilliseconds(now - by)))
+          .With({.nodes = {member}});
+    }
+    return Ruling::Noted();
   }
 };
 
@@ -63,10 +97,10 @@ void Accepted(Story& story) { LookAt(story, 3); }
 void Rejected(Story& story) { LookAt(story, 2); }
 REGISTER_INVARIANT(
     "view-follows-health", ViewFollowsHealth,
-    "some time after the last change of the faults, the healthy members' view has exactly those members",
+    "a view excludes no healthy member, and has exactly the healthy ones once the faults stop changing",
     "Chockler, Keidar & Vitenberg, Group communication specifications (membership precision), with a time "
     "bound",
-    facts::MinorityStops, facts::RecoveryPromised, facts::ViewInstalled);
+    facts::PromptnessPromised, facts::RecoveryPromised, facts::ViewInstalled);
 
 }  // namespace
 }  // namespace invariants::view_follows_health
