@@ -606,9 +606,12 @@ void Engine::EndWindow(ActiveFault& active) {
   EndFault(active, physics_, chooser_);
   fault_effects_.Ended(active, physics_.effects);
   clients_.NoteFaultChange();
-  const core::TrueTime aftermath = physics_.now + AftermathOf(active, *plan_, physics_);
-  aftermath_until_ = std::max(aftermath_until_, aftermath);
+  aftermath_until_ = std::max(aftermath_until_, physics_.now + AftermathOf(active, *plan_, physics_));
   if (!FaultKinds()[active.kind]->cuts_links) {
+    core::TrueTime aftermath = physics_.now + AftermathOf(active, *plan_, physics_);
+    for (const std::uint32_t place : open_) {  // the delays of overlapping faults add up
+      if (&windows_[place] != &active) aftermath += HeldUpBy(windows_[place], *plan_);
+    }
     for (const core::NodeId victim : active.window.nodes) disturbed_.NoteAftermath(core::Number(victim), aftermath);
   }
   callers_.service.Postpone(physics_.now, aftermath_until_);

@@ -97,18 +97,6 @@ Duration CatchUp(const Plan& plan, LoadSoFar load) {
          SendingTime(plan.exporter, load.spans);
 }
 
-Duration HeldUpBy(const ActiveFault& active, const Plan& plan) {
-  const FaultKind& kind = *FaultKinds()[active.kind];
-  const bool has_fifo_link = plan.peer.fifo || plan.client.fifo || plan.exporter.fifo;
-  if (kind.traits.outlasts_by.empty() || (kind.traits.delays_only_copies && !has_fifo_link)) return {};
-  const auto parameter = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
-  const std::int64_t most = active.values[static_cast<std::size_t>(parameter - kind.parameters.begin())].max;
-  if (parameter->form == FaultParameter::Form::kDuration) return Duration{most};
-  const Duration usual =
-      kind.traits.holds_packets ? DelayOf(plan.peer, plan).typical : plan.disk.sync_latency.Longest();
-  return Times(static_cast<std::uint64_t>(most), usual);
-}
-
 // A step of a protocol: a timer fires late, and a member answers.
 Duration Step(const Plan& plan) { return AnswerOf(plan).longest + plan.clock.timer_slack.Longest(); }
 
@@ -162,6 +150,18 @@ facts::TimeToSettle SettleAfter(const Plan& plan, LoadSoFar load, Duration after
   // Without the time for its callers, the core may get new work just before the closing phase.
   const Duration to_converge = std::min(needed, Times(3, Convergence(plan)) + catch_up);
   return {aftermath + needed, plan.settle, aftermath + to_converge, plan.workload.clients};
+}
+
+Duration HeldUpBy(const ActiveFault& active, const Plan& plan) {
+  const FaultKind& kind = *FaultKinds()[active.kind];
+  const bool has_fifo_link = plan.peer.fifo || plan.client.fifo || plan.exporter.fifo;
+  if (kind.traits.outlasts_by.empty() || (kind.traits.delays_only_copies && !has_fifo_link)) return {};
+  const auto parameter = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
+  const std::int64_t most = active.values[static_cast<std::size_t>(parameter - kind.parameters.begin())].max;
+  if (parameter->form == FaultParameter::Form::kDuration) return Duration{most};
+  const Duration usual =
+      kind.traits.holds_packets ? DelayOf(plan.peer, plan).typical : plan.disk.sync_latency.Longest();
+  return Times(static_cast<std::uint64_t>(most), usual);
 }
 
 Duration AftermathOf(const ActiveFault& active, const Plan& plan, const Physics& physics) {
