@@ -509,7 +509,12 @@ struct NodeOf {
   // --- writes between two views ---------------------------------------------------------------------
 
   // A client's new request replaces its previous one, which it has abandoned.
+  // A client's new write replaces its previous one. A late copy of an earlier write does not.
   void Hold(RequestId id, const Request& request) {
+    const auto is_newer = [&](const Held& other) {
+      return other.id.client == id.client && other.id.sequence > id.sequence;
+    };
+    if (std::any_of(held.begin(), held.end(), is_newer)) return;
     core::EraseIf(held, [&](const Held& other) { return other.id.client == id.client; });
     held.push_back({id, request, watch.now});
   }

@@ -42,9 +42,12 @@ struct Reads {
   };
   core::List<Read> pending;
 
-  // False: a duplicate of a pending read.
+  // False: a duplicate of a pending read, or a late copy of its client's earlier one.
   bool Begin(RequestId id, const typename M::Command& command) {
-    if (Find(id) != pending.end()) return false;
+    const auto outdates = [&](const Read& read) {
+      return read.request.client == id.client && read.request.sequence >= id.sequence;
+    };
+    if (std::any_of(pending.begin(), pending.end(), outdates)) return false;
     // As with commands, the client has abandoned its previous request.
     core::EraseIf(pending, [&](const Read& read) { return read.request.client == id.client; });
     pending.push_back({id, command, std::nullopt});
