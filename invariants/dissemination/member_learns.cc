@@ -2,15 +2,20 @@
 // demands that only at the end, when all nodes may have restarted.
 //
 // At a look, each healthy member comes to owe all updates that any of them knows. A member that still learns some of
-// those is catching up, and its time starts again.
+// those is catching up, and its time starts again. An update that another has superseded is not owed: a repair carries
+// only its name, and only once the member has all the rest.
 #include <chrono>
 #include <cstdint>
+#include <optional>
+#include <utility>
+#include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
 #include "protocols/core/facts/promise_facts.h"
+#include "protocols/core/fingerprint_map.h"
 
 namespace invariants::member_learns {
 namespace {
@@ -18,6 +23,7 @@ namespace {
 struct MemberLearns {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no healthy member lacked an update of another";
+  using OptionalFacts = std::variant<facts::UpdateStands, facts::SiblingFalls>;
 
   struct Debt {
     std::uint64_t lacks{};
@@ -25,6 +31,8 @@ struct MemberLearns {
   };
   facts::SpreadPromised promise;
   ByNode<NameSet> known;
+  core::FingerprintMap<UpdatePlace> winners;  // by subject, among all nodes
+  core::FingerprintMap<bool> superseded;      // by name
   NameSet owed;
   core::List<core::NodeId> debtors;  // the members that were healthy at `owed_since`
   core::TrueTime owed_since{};
@@ -44,6 +52,17 @@ struct MemberLearns {
     known[node].Add(f.name);
     return Ruling::Noted();
   }
+  Ruling On(core::NodeId /*node*/, const facts::UpdateStands& f) {
+    UpdatePlace place = PlaceOf(f);
+    UpdatePlace& winner = *winners.TryEmplace(f.subject, place).first;
+    if (winner < place) std::swap(winner, place);
+    if (place.name != winner.name) superseded[core::FingerprintOf(place.name)] = true;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::SiblingFalls& f) {
+    superseded[core::FingerprintOf(f.name)] = true;
+    return Ruling::Noted();
+  }
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
     alarm = now + promise.recovery / kLooksPerRecovery;
@@ -54,7 +73,11 @@ struct MemberLearns {
       Debt& debt = debts[node];
       if (debt.lacks == 0) continue;
       if (const std::uint64_t lacks = LackedBy(node); lacks < debt.lacks) debt = {lacks, now};
-      if (now - debt.since > promise.within) return Overdue(node, now - debt.since);
+      if (now - debt.since > promise.within) {
+        if (const std::optional<facts::UpdateName> name = FirstLiveLackedBy(node))
+          return Overdue(node, *name, now - debt.since);
+        debt.lacks = 0;
+      }
       is_pending |= debt.lacks > 0;
       paid += debt.lacks == 0 ? 1 : 0;
     }
@@ -77,12 +100,15 @@ struct MemberLearns {
     owed.ForEachNotIn(known[node], [&](const facts::UpdateName& /*name*/) { return ++lacks > 0; });
     return lacks;
   }
-  Ruling Overdue(core::NodeId node, core::Duration waited) {
-    facts::UpdateName first;
+  std::optional<facts::UpdateName> FirstLiveLackedBy(core::NodeId node) {
+    std::optional<facts::UpdateName> first;
     owed.ForEachNotIn(known[node], [&](const facts::UpdateName& name) {
-      first = name;
-      return false;
+      if (superseded.Find(core::FingerprintOf(name)) == nullptr) first = name;
+      return !first;
     });
+    return first;
+  }
+  [[nodiscard]] Ruling Overdue(core::NodeId node, const facts::UpdateName& first, core::Duration waited) const {
     return Ruling::Broken(core::Texts(node, " does not know ", Name(first), ", and has caught up no further for ",
                                       InMilliseconds(waited), " among healthy members that know it; the bound is ",
                                       InMilliseconds(promise.within)))

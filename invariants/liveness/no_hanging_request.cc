@@ -4,7 +4,7 @@
 // One request may be unlucky, and one slow sync delays all concurrent requests. So it takes several timeouts, one after
 // the other, while no fault begins or ends and no election begins. Reads and writes count apart.
 //
-// A request that has waited for a new view is due as soon as that view has the healthy members.
+// A request that has waited for a new view is due once that view has the healthy members, unless a fault came between.
 #include <algorithm>
 #include <array>
 #include <chrono>
@@ -118,7 +118,7 @@ struct NoHangingRequest {
     const auto has_right_view = [&](core::NodeId node) {
       return std::ranges::is_permutation(views[node].members, health.healthy);
     };
-    if (health.since > installed || LinkedSince(health, client, member) >= suspect.sent ||
+    if (health.since >= suspect.sent || LinkedSince(health, client, member) >= suspect.sent ||
         std::ranges::count(health.healthy, member) == 0 || !std::ranges::all_of(health.healthy, has_right_view))
       return Ruling::Noted();
     return Ruling::Broken(member, " lets a request time out ", InMilliseconds(now - installed),
