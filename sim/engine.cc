@@ -248,7 +248,8 @@ std::uint64_t Engine::Losses() const {
   return counts.lost + counts.cut + counts.dead + counts.corrupted + counts.overflowed + crashes_;
 }
 
-// Packets pile up for as long as a fault holds them back, whatever the protocol does. The default allows for them.
+// Packets pile up for as long as a fault holds them or their copies back, whatever the protocol does. The default
+// allows for them.
 std::uint64_t Engine::MostPending() const {
   constexpr std::uint64_t kMostPerEndpoint = 5'000;
   // In ZooKeeper's election, each of n members tells all others whenever it changes its vote, about ln n times.
@@ -258,8 +259,10 @@ std::uint64_t Engine::MostPending() const {
   std::uint64_t most =
       std::max(kMostPerEndpoint * (4 + physics_.network.endpoints()), kMostPerLink * links) + put_in_line_;
   const std::vector<const FaultKind*>& kinds = FaultKinds();
-  for (std::size_t kind = 0; kind < kinds.size(); ++kind)
-    most += kinds[kind]->traits.holds_packets ? physics_.effects[kind] : 0;
+  for (std::size_t kind = 0; kind < kinds.size(); ++kind) {
+    const FaultTraits& traits = kinds[kind]->traits;
+    most += traits.holds_packets || traits.delays_only_copies ? physics_.effects[kind] : 0;
+  }
   return most;
 }
 

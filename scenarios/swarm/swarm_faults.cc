@@ -254,7 +254,7 @@ class Storm {
   }
 
   void DrawLateCopies() {
-    if (!Allows("packet_duplication")) return;
+    if (!Allows("packet_duplication") || scenario_.cluster().network().fifo()) return;  // they would block the link
     const Duration late = std::min(Of("late copies").Length(timeout_, 16 * timeout_), conditions_.storm / 2);
     Fault& fault = AddToAllLinks("packet_duplication", late);
     SetFaultParameter("chance", "60%", fault);
