@@ -39,12 +39,15 @@ void ElectTwo(Panel& panel) {
 }
 
 TEST(Backstops, AreInTheCatalogue) {
-  EXPECT_THAT(invariants::NamesWithAny(invariants::kBackstop),
-              testing::ElementsAre("call-tree", "complete-drain", "configured-limits", "configured-waits",
-                                   "exclusive-lease", "fresh-routing", "justified-loss", "leader-under-load",
-                                   "member-serves", "messages-per-request", "minority-serves", "minority-stops",
-                                   "no-lost-update", "own-term-commit", "sampling-policy", "served-share",
-                                   "swim-no-false-suspicion", "trace-affinity"));
+  EXPECT_THAT(
+      invariants::NamesWithAny(invariants::kBackstop),
+      testing::ElementsAre("bounded-repeats", "call-tree", "complete-drain", "configured-limits", "configured-waits",
+                           "exclusive-lease", "fresh-routing", "justified-loss", "latest-read", "leader-kept",
+                           "leader-under-load", "live-session-kept", "member-catches-up", "member-learns",
+                           "member-serves", "messages-per-request", "minority-serves", "minority-stops",
+                           "no-hanging-request", "no-lost-update", "own-term-commit", "prompt-abort", "prompt-refusal",
+                           "prompt-transfer", "sampling-policy", "served-share", "siblings-read", "swim-detection-time",
+                           "swim-no-false-suspicion", "trace-affinity", "view-follows-health"));
 }
 
 TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {

@@ -1,0 +1,174 @@
+// The invariants that judge the fault phase: the runs that they check, and the faults that excuse a node.
+#include "tools/binding/promises.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "gmock/gmock.h"
+#include "invariants/invariant.h"
+#include "invariants/liveness/linked.h"
+#include "protocols/core/facts/member_facts.h"
+#include "sim/observers/disturbances.h"
+#include "sim/time_bounds.h"
+#include "tools/experiments/experiment.h"
+
+namespace tools::promises_test {
+namespace {
+
+using core::NodeId;
+using core::TrueTime;
+using std::chrono_literals::operator""s;
+using testing::HasSubstr;
+
+// n4 is down throughout, so the cluster is never calm. n3 is cut off for a while.
+constexpr const char* kNeverCalm = R"(
+  cluster { nodes: 5 network { latency: "1ms..2ms" } disk { sync_latency: "1ms" } }
+  workload { clients: 4 think: "10ms..20ms" timeout: "3s" roaming: true }
+  faults { kind: "crash" at: "0s" lasts: "30s" targets: "n4" }
+  faults { kind: "partition" at: "2s" lasts: "2s" targets: "n3" }
+  run { duration: "30s" }
+)";
+
+// The checks of an invariant that holds; 0 if the report leaves it out.
+std::uint64_t ChecksOf(const std::string& name, const std::string& protocol, std::vector<std::string> sets = {}) {
+  sets.push_back("cluster.protocol=" + protocol);
+  auto scenario = scenarios::ParseScenario(kNeverCalm, {.name = "x", .file = "x", .folder = ""}, sets);
+  const sim::Report report = Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
+  EXPECT_EQ(report.violation.value_or(sim::Violation{}).explanation, "") << protocol;
+  const auto monitor = std::ranges::find(report.monitors, name, &sim::MonitorReport::name);
+  return monitor == report.monitors.end() ? 0 : monitor->judged;
+}
+
+TEST(Promises, AreCheckedWhileANodeIsDown) {
+  for (const auto& [name, protocol] : {std::pair{"member-catches-up", "raft"},
+                                       {"member-catches-up", "multi_paxos"},
+                                       {"member-catches-up", "zab"},
+                                       {"no-hanging-request", "raft"},
+                                       {"member-learns", "gossip"},
+                                       {"latest-read", "async_replication"},
+                                       {"view-follows-health", "virtual_synchrony"},
+                                       {"swim-detection-time", "swim"},
+                                       {"live-session-kept", "barrier"}})
+    EXPECT_GT(ChecksOf(name, protocol), 0) << name << " " << protocol;
+  EXPECT_GT(ChecksOf("siblings-read", "gossip", {"cluster.config.conflicts=siblings"}), 0);
+  EXPECT_GT(ChecksOf("prompt-transfer", "raft", {"workload.transfers=10%"}), 0);
+}
+
+TEST(Promises, LossOnlyWidensABoundButABandwidthLeavesNone) {
+  for (const auto& [name, protocol] :
+       {std::pair{"member-catches-up", "raft"}, {"member-learns", "gossip"}, {"swim-detection-time", "swim"}}) {
+    EXPECT_GT(ChecksOf(name, protocol, {"cluster.network.loss=10%"}), 0) << name;
+    EXPECT_EQ(ChecksOf(name, protocol, {"cluster.network.bandwidth=10MB/s"}), 0) << name;
+  }
+}
+
+// A copy is late from the arrival of its original, and holds up all later packets.
+TEST(Promises, AllowForTheSumOfOverlappingDelays) {
+  auto scenario = scenarios::ParseScenario(
+      R"(cluster { protocol: "swim" nodes: 3 network { latency: "1ms" fifo: true } disk { sync_latency: "1ms" }
+                   config { key: "max_health" value: "none" } config { key: "suspicion_multiplier" value: "100" } }
+         faults { kind: "packet_delay" at: "1s" lasts: "1s" targets: "all" params { key: "by" value: "2s" } }
+         faults { kind: "packet_duplication" at: "1s" lasts: "1s" targets: "all" params { key: "after" value: "2s" } }
+         run { duration: "10s" })",
+      {.name = "x", .file = "x", .folder = ""}, {});
+  const sim::Report report = tools::Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
+  EXPECT_EQ(report.violation.value_or(sim::Violation{}).explanation, "");
+}
+
+TEST(Promises, AreNotAssumedOfAProtocolThatStatesNone) {
+  sim::Plan plan;
+  plan.nodes = 3;
+  plan.patience = 1s;
+  EXPECT_THAT(PromisesOf(plan), testing::IsEmpty());
+  plan.needs.catch_up_batch = 1;
+  EXPECT_THAT(PromisesOf(plan), testing::SizeIs(1));
+}
+
+// ceil(ln 1e-9 / ln(1 - (1 - loss)^4))
+TEST(AttemptsUnderLoss, MakeBadLuckRarerThanOneInABillion) {
+  for (const auto& [percent, attempts] : {std::pair{0U, 1U}, {1U, 7U}, {10U, 20U}, {100U, 0U}}) {
+    sim::LinkPlan link;
+    link.loss = {percent * (sim::Ratio::kBillion / 100)};
+    EXPECT_EQ(sim::AttemptsUnderLoss(link), attempts) << percent;
+  }
+}
+
+TEST(Disturbances, CountForTheirOwnNodeUntilTheirAftermathEnds) {
+  sim::Disturbances disturbances(2);
+  disturbances.NoteEndpoint(0, true, TrueTime{1s});
+  EXPECT_EQ(disturbances.UndisturbedSince(0), TrueTime::max());
+  disturbances.NoteAftermath(0, TrueTime{5s});
+  for (const std::uint32_t node : {0, 1}) disturbances.NoteEndpoint(node, false, TrueTime{2s});
+  EXPECT_EQ(disturbances.UndisturbedSince(0), TrueTime{5s});
+  EXPECT_EQ(disturbances.UndisturbedSince(1), TrueTime{});
+}
+
+// Of three members, this one has had a fault until 2 s.
+facts::Health DisturbedUntilRecently(std::uint32_t victim) {
+  facts::Health health = invariants::AllHealthy(3);
+  health.undisturbed_since = [victim](NodeId node) { return node == NodeId{victim} ? TrueTime{2s} : TrueTime{}; };
+  return health;
+}
+
+// n1 applies nothing for 4 s, and has 3 s.
+std::string ViolationOfLag(const facts::Health& health, bool has_compacted = false) {
+  const auto monitor = invariants::Find("member-catches-up")->make();
+  invariants::Story story(*monitor);
+  story(0, facts::CatchUpPromised{.recovery = 1s, .within = 2s, .round = 1s, .batch = 8, .snapshots = 1s});
+  story(0, facts::MembershipAdopted{{}, core::Membership::Of(3, 3)});
+  story(0, facts::LeaderElected{{1}});
+  for (const std::uint32_t node : {0, 2}) story(node, facts::EntryApplied{{1}, {1}, {}});
+  if (has_compacted) story(0, facts::SnapshotTaken{{1}, {1}, {}});
+  story(0, invariants::AllHealthy(3));
+  story.At(4s);
+  story(0, facts::EntryApplied{{2}, {1}, {}});
+  story(0, health);
+  return monitor->violation;
+}
+
+TEST(MemberCatchesUp, IsExcusedOnlyByItsOwnFaultsItsLeadersAndASnapshot) {
+  EXPECT_THAT(ViolationOfLag(DisturbedUntilRecently(2)), HasSubstr("n1 has applied up to i0"));
+  EXPECT_EQ(ViolationOfLag(DisturbedUntilRecently(1)), "");
+  EXPECT_EQ(ViolationOfLag(DisturbedUntilRecently(0)), "");
+  EXPECT_EQ(ViolationOfLag(DisturbedUntilRecently(2), true), "");
+}
+
+std::string ViolationOfAccusation(const facts::Health& health) {
+  const auto monitor = invariants::Find("swim-no-false-suspicion")->make();
+  invariants::Story story(*monitor);
+  story(0, facts::DetectionPromised{.probe = 2s});
+  story.At(3s);
+  story(0, facts::MemberAccused{NodeId{1}, {0}});
+  story(0, health);
+  return monitor->violation;
+}
+
+TEST(SwimNoFalseSuspicion, IsExcusedOnlyByAFaultOfEitherMemberDuringTheProbe) {
+  EXPECT_THAT(ViolationOfAccusation(DisturbedUntilRecently(2)), HasSubstr("n0 accused n1"));
+  for (const std::uint32_t victim : {0, 1}) EXPECT_EQ(ViolationOfAccusation(DisturbedUntilRecently(victim)), "");
+}
+
+// n0 believes for 7 s that n1 is alive, although its own link to n1 is cut.
+std::string ViolationOfBelief(bool has_helper) {
+  const auto monitor = invariants::Find("swim-detection-time")->make();
+  invariants::Story story(*monitor);
+  story(0, facts::DetectionPromised{1s, 1s, 1s});
+  facts::Health health = invariants::AllHealthy(3);
+  health.is_cut = [=](NodeId from, NodeId to) { return to == NodeId{1} && (from == NodeId{0} || !has_helper); };
+  story.At(7s);
+  story(0, health);
+  return monitor->violation;
+}
+
+TEST(SwimDetectionTime, CountsAMemberAsSilentOnlyIfNoHelperReachesIt) {
+  EXPECT_THAT(ViolationOfBelief(false), HasSubstr("n0 still believes that n1 is alive"));
+  EXPECT_EQ(ViolationOfBelief(true), "");
+}
+
+}  // namespace
+}  // namespace tools::promises_test
