@@ -183,7 +183,9 @@ struct NodeOf {
   replication::Reads<Machine> reads;
   std::optional<Snapshot> taken;                           // waits for SnapshotDue
   std::optional<replication::Arriving<Machine>> arriving;  // a partly received snapshot, in reply to CatchUp
-  LocalTime last_chunk{};                                  // when it last grew
+  std::optional<Snapshot> outgoing;                        // an older snapshot that we keep for a slow transfer
+  std::uint32_t restarted_transfers{};
+  LocalTime last_chunk{};  // when it last grew
   core::Map<NodeId, Answered> answered{};
 
   void OnReplaced(const core::Replacement& replacement) { replica.replacement = replacement; }
@@ -391,8 +393,9 @@ struct NodeOf {
   void On(NodeId from, const CatchUp& m, Env& env) {
     if (m.first > replica.applied) return;
     if (m.first <= log.base) {
-      const bool goes_on = m.snapshot == snapshot.index && m.offset <= snapshot.pieces.size();
-      auto chunk = ChunkOf(snapshot, goes_on ? m.offset : 0, env.config().snapshot_chunk);
+      const Snapshot& sent = SnapshotFor(m);
+      const bool goes_on = m.snapshot == sent.index && m.offset <= sent.pieces.size();
+      auto chunk = ChunkOf(sent, goes_on ? m.offset : 0, env.config().snapshot_chunk);
       if (AdmitAnswer(from, m, chunk.pieces.size(), env)) env.Send(from, InstallSnapshot{std::move(chunk)});
       return;
     }
@@ -967,6 +970,16 @@ struct NodeOf {
     for (const Unconfirmed& read : leader->reads) Refuse(read, env);
     leader->reads.clear();
     return news;
+  }
+
+  // A new snapshot restarts a transfer. Under load, a transfer that takes longer than the time between two snapshots
+  // would never end. So after a few restarts we keep a copy, which costs as much memory as the state itself.
+  const Snapshot& SnapshotFor(const CatchUp& m) {
+    constexpr std::uint32_t kRestartsBeforeCopy = 3;
+    if (m.snapshot == Index{} || m.snapshot >= snapshot.index) return snapshot;
+    if (outgoing && outgoing->index >= m.snapshot) return *outgoing;
+    if (++restarted_transfers % kRestartsBeforeCopy == 0) outgoing = snapshot;
+    return snapshot;
   }
 
   // All nodes take snapshots at the same slots, so that the snapshots can be compared. A snapshot holds one membership,
