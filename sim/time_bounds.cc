@@ -100,6 +100,16 @@ Duration CatchUp(const Plan& plan, LoadSoFar load) {
 // A step of a protocol: a timer fires late, and a member answers.
 Duration Step(const Plan& plan) { return AnswerOf(plan).longest + plan.clock.timer_slack.Longest(); }
 
+// The round trips in which a member fetches the whole state, and shows no progress.
+std::uint64_t ChunksOfState(const Plan& plan) {
+  const std::uint64_t pieces = std::uint64_t{plan.workload.mix.keys} + plan.workload.clients;
+  return plan.needs.chunk == 0 ? 0 : pieces / plan.needs.chunk + 1;
+}
+// With siblings, each member may have written a version of each key. A lost chunk waits for a heartbeat.
+Duration FetchingState(const Plan& plan) {
+  return Times(plan.nodes * ChunksOfState(plan), Step(plan) + (IsLossy(plan.peer) ? plan.needs.heartbeat : Duration{}));
+}
+
 // How long timers of this total length may take in true time, if none is shorter than the protocol's bound on answers.
 Duration Stretched(Duration length, const Plan& plan) {
   const Duration shortest = std::max(plan.needs.answer.value_or(length), Duration{1});
@@ -235,8 +245,7 @@ facts::CatchUpPromised CatchUpBounds(const Plan& plan) {
   constexpr std::uint64_t kSnapshots = 3;
   constexpr std::uint64_t kRoundsToJoin = 4;
   const Duration round = 3 * Step(plan) + (IsLossy(plan.peer) ? plan.patience : Duration{});
-  const std::uint64_t pieces = std::uint64_t{plan.workload.mix.keys} + plan.workload.clients;
-  const std::uint64_t chunks = plan.needs.chunk == 0 ? 1 : pieces / plan.needs.chunk + 1;
+  const std::uint64_t chunks = std::max<std::uint64_t>(ChunksOfState(plan), 1);
   const Duration join = Times(AttemptsUnderLoss(plan.peer), plan.patience + Times(kRoundsToJoin, round));
   return {plan.patience, join, round, plan.needs.catch_up_batch, Times(kSnapshots * chunks, round)};
 }
@@ -247,7 +256,8 @@ facts::DetectionPromised DetectionBounds(const Plan& plan) {
 }
 
 Duration ExchangeWithin(const Plan& plan) {
-  return Times(AttemptsUnderLoss(plan.peer) + 1, plan.patience + Times(2 * plan.nodes + 4, Step(plan)));
+  return Times(AttemptsUnderLoss(plan.peer) + 1, plan.patience + Times(2 * plan.nodes + 4, Step(plan))) +
+         FetchingState(plan);
 }
 
 // Twice the time of a packet and of the two syncs that may hold it up, since either has a tail beyond its "longest".
@@ -263,6 +273,8 @@ Duration AnswerWithin(const Plan& plan) {
          plan.needs.request;
 }
 
-Duration FinishWithin(const Plan& plan) { return Times(AttemptsUnderLoss(plan.peer) + 1, Convergence(plan)); }
+Duration FinishWithin(const Plan& plan) {
+  return Times(AttemptsUnderLoss(plan.peer) + 1, Convergence(plan)) + FetchingState(plan);
+}
 
 }  // namespace sim

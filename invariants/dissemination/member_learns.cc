@@ -1,9 +1,10 @@
-// Member learns: healthy members pass their updates on to one another while others are down or cut off. updates-spread
-// demands that only at the end, when all nodes may have restarted.
+// Member learns: linked members pass their updates on to one another, whatever faults hit the others. updates-spread
+// demands that only at the end, when all nodes may have restarted. With views, they must be the healthy members.
 //
-// At a look, each healthy member comes to owe all updates that any of them knows. A member that still learns some of
-// those is catching up, and its time starts again. An update that another has superseded is not owed: a repair carries
-// only its name, and only once the member has all the rest.
+// At a look, each member of such a group comes to owe all updates that any of them knows. A member that still learns
+// some of those is catching up, and its time starts again. An update that another has superseded is not owed: a repair
+// carries only its name, and only once the member has all the rest.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -14,6 +15,7 @@
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
+#include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/fingerprint_map.h"
 
@@ -22,8 +24,8 @@ namespace {
 
 struct MemberLearns {
   static constexpr Traits kTraits = kBackstop;
-  static constexpr std::string_view kNoOccasion = "no healthy member lacked an update of another";
-  using OptionalFacts = std::variant<facts::UpdateStands, facts::SiblingFalls>;
+  static constexpr std::string_view kNoOccasion = "no member lacked an update of one that it reached";
+  using OptionalFacts = std::variant<facts::UpdateStands, facts::SiblingFalls, facts::ViewInstalled>;
 
   struct Debt {
     std::uint64_t lacks{};
@@ -34,7 +36,9 @@ struct MemberLearns {
   core::FingerprintMap<UpdatePlace> winners;  // by subject, among all nodes
   core::FingerprintMap<bool> superseded;      // by name
   NameSet owed;
-  core::List<core::NodeId> debtors;  // the members that were healthy at `owed_since`
+  core::List<core::NodeId> debtors;  // the group at `owed_since`
+  std::uint32_t groups{};            // so far; each begins with the next member
+  bool has_views{};
   core::TrueTime owed_since{};
   ByNode<Debt> debts;
   core::TrueTime alarm = kNever;
@@ -50,6 +54,10 @@ struct MemberLearns {
   }
   Ruling On(core::NodeId node, const facts::UpdateKnown& f) {
     known[node].Add(f.name);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::ViewInstalled& /*f*/) {
+    has_views = true;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId /*node*/, const facts::UpdateStands& f) {
@@ -68,7 +76,7 @@ struct MemberLearns {
     alarm = now + promise.recovery / kLooksPerRecovery;
     std::uint32_t paid = 0;
     bool is_pending = false;
-    if (health.since > owed_since || health.healthy != debtors) debtors.clear();
+    if (!IsGroupIntact(health)) debtors.clear();
     for (const core::NodeId node : debtors) {
       Debt& debt = debts[node];
       if (debt.lacks == 0) continue;
@@ -81,15 +89,33 @@ struct MemberLearns {
       is_pending |= debt.lacks > 0;
       paid += debt.lacks == 0 ? 1 : 0;
     }
-    if (!is_pending) Owe(health.healthy, now);
+    if (!is_pending) Owe(has_views ? health.healthy : NextGroup(health, now), now);
     return Ruling::Fine(paid);
   }
 
  private:
   static constexpr int kLooksPerRecovery = 2;
 
-  void Owe(const core::List<core::NodeId>& healthy, core::TrueTime now) {
-    debtors = healthy;
+  static bool IsLinkedToAll(core::NodeId node, const core::List<core::NodeId>& group, core::TrueTime since,
+                            const facts::Health& health) {
+    return std::ranges::all_of(group, [&](core::NodeId other) { return LinkedSince(health, node, other) <= since; });
+  }
+  [[nodiscard]] bool IsGroupIntact(const facts::Health& health) const {
+    if (has_views) return health.since <= owed_since && health.healthy == debtors;
+    return std::ranges::all_of(debtors,
+                               [&](core::NodeId node) { return IsLinkedToAll(node, debtors, owed_since, health); });
+  }
+  core::List<core::NodeId> NextGroup(const facts::Health& health, core::TrueTime now) {
+    core::List<core::NodeId> group;
+    for (std::uint32_t place = 0; place < health.members; ++place) {
+      const core::NodeId node{(groups + place) % health.members};
+      if (health.undisturbed_since(node) <= now && IsLinkedToAll(node, group, now, health)) group.push_back(node);
+    }
+    ++groups;
+    return group;
+  }
+  void Owe(const core::List<core::NodeId>& group, core::TrueTime now) {
+    debtors = group;
     owed_since = now;
     owed = {};
     for (const core::NodeId node : debtors) owed.Join(known[node]);
@@ -110,7 +136,8 @@ struct MemberLearns {
   }
   [[nodiscard]] Ruling Overdue(core::NodeId node, const facts::UpdateName& first, core::Duration waited) const {
     return Ruling::Broken(core::Texts(node, " does not know ", Name(first), ", and has caught up no further for ",
-                                      InMilliseconds(waited), " among healthy members that know it; the bound is ",
+                                      InMilliseconds(waited),
+                                      ", although it reaches a member that knows it; the bound is ",
                                       InMilliseconds(promise.within)))
         .With({.nodes = {node}});
   }
@@ -129,7 +156,7 @@ void LearnAfter(Story& story, int seconds) {
 void Accepted(Story& story) { LearnAfter(story, 2); }
 void Rejected(Story& story) { LearnAfter(story, 3); }
 REGISTER_INVARIANT("member-learns", MemberLearns,
-                   "a healthy member learns the updates of the other healthy members in time, even while some are down",
+                   "a member learns the updates of the members that it reaches in time, whatever faults hit the others",
                    "Demers et al., Epidemic algorithms, §1.3 (anti-entropy reaches every site), with a time bound",
                    facts::SpreadPromised, facts::UpdatesRecovered, facts::UpdateKnown);
 

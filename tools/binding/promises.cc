@@ -11,10 +11,10 @@ namespace tools {
 namespace {
 
 // Whether the protocol's timeouts suit the delays between members. A rare late heartbeat does too little to matter.
-bool HasTimeForAnswers(const sim::Plan& plan) {
+bool HasTimeForAnswers(const sim::Plan& plan, int allowance = 1) {
   constexpr std::uint32_t kMostDriftPerBillion = 100'000'000;  // as for a stable leader
   const core::Duration answer = sim::AnswerOf(plan).typical + plan.clock.timer_slack.Longest();
-  return answer <= plan.needs.answer.value_or(core::Duration::max()) &&
+  return answer / allowance <= plan.needs.answer.value_or(core::Duration::max()) &&
          plan.clock.max_drift_ppb <= kMostDriftPerBillion && plan.peer.bandwidth == 0;
 }
 bool HasTimelyMembers(const sim::Plan& plan) { return HasTimeForAnswers(plan) && !sim::IsLossy(plan.peer); }
@@ -48,12 +48,18 @@ void AddPromisesOfPace(const sim::Plan& plan, std::vector<Promise>& promises) {
   constexpr std::uint32_t kMostMembers = 64;
   const core::Needs& needs = plan.needs;
   const core::Duration recovery = plan.patience;
-  if (plan.nodes > kMostMembers || recovery == core::Duration{} || !plan.disk.sync || !HasTimeForAnswers(plan)) return;
+  if (plan.nodes > kMostMembers || recovery == core::Duration{} || !plan.disk.sync) return;
+  const bool has_bound = sim::AttemptsUnderLoss(plan.peer) > 0;
+  // Catching up is owed only under a steady leader, so it does not matter if slow answers now and then cause an
+  // election.
+  constexpr int kAllowanceUnderLeader = 2;
+  if (needs.catch_up_batch > 0 && has_bound && HasTimeForAnswers(plan, kAllowanceUnderLeader))
+    promises.emplace_back(sim::CatchUpBounds(plan));
+  if (!HasTimeForAnswers(plan)) return;
   if (needs.resists_disruption && sim::IsTimely(plan)) promises.emplace_back(facts::LeaderKept{recovery});
   if (needs.catch_up_batch > 0 && sim::IsTimely(plan) && sim::HasMessageBudget(plan))
     promises.emplace_back(facts::MessageBudget{recovery, needs.heartbeat});
-  if (sim::AttemptsUnderLoss(plan.peer) == 0) return;
-  if (needs.catch_up_batch > 0) promises.emplace_back(sim::CatchUpBounds(plan));
+  if (!has_bound) return;
   if (needs.exchanges_updates) promises.emplace_back(facts::SpreadPromised{recovery, sim::ExchangeWithin(plan)});
   if (needs.probe > core::Duration{}) promises.emplace_back(sim::DetectionBounds(plan));
   if (!needs.is_prompt) return;

@@ -161,10 +161,11 @@ std::string BehindLine(const sim::LagReport& lag, const sim::Report& report) {
     if (window.begin < lag.from + lag.length && window.end > lag.from) kinds.insert(window.kind);
   }
   const auto judge = std::ranges::find(report.monitors, "member-catches-up", &sim::MonitorReport::name);
-  std::string why = "without any fault; member-catches-up does not apply";
-  if (judge != report.monitors.end() && judge->outcome != sim::Outcome::kInconclusive)
-    why = judge->outcome == sim::Outcome::kHolds ? "without any fault; member-catches-up allows that"
-                                                 : "without any fault";
+  const bool is_judged = judge != report.monitors.end() && judge->outcome != sim::Outcome::kInconclusive;
+  const auto is_earlier = [&](const sim::FaultWindow& window) { return window.begin <= lag.from; };
+  std::string why = std::ranges::any_of(report.windows, is_earlier) ? "after a fault" : "without a fault";
+  if (!is_judged) why += "; member-catches-up has no bound for this run";
+  if (is_judged && judge->outcome == sim::Outcome::kHolds) why += "; member-catches-up holds";
   if (!kinds.empty()) why = "during " + absl::StrJoin(kinds, ", ");
   return absl::StrCat(Label("behind"), NameOfNode(report.node_names, core::Number(lag.node)),
                       " lagged behind the other nodes for ", Rounded(lag.length), ", starting at ", Rounded(lag.from),

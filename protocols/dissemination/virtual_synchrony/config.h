@@ -52,6 +52,7 @@ struct Config {
     needs.every_member_serves = true;
     needs.minority_stops = true;
     needs.heartbeat = pause.max;
+    needs.chunk = max_batch;  // a joiner fetches the whole state before it executes any of it
     needs.exchanges_updates = needs.reads_own_copy = needs.is_prompt = true;
     if (silence <= 2) needs.obstacle = "silence is below 3, so live members are excluded";
     return needs.AnswerWithin(pause.min, "pause");

@@ -153,7 +153,7 @@ TEST(Backstops, CheckSustainedHarmOnlyWhereNothingExcusesIt) {
     EXPECT_FALSE(Checks("served-share", {set})) << set;
 }
 
-TEST(Backstops, CountMessagesOnlyBeforeTheFirstFault) {
+TEST(Backstops, CountMessagesOnlyWhileNoFaultActs) {
   const auto counts = [](std::vector<std::string> sets, const std::string& blocks = "") {
     sets.insert(sets.begin(), "cluster.network.fifo=true");
     return Checks("messages-per-request", sets, blocks);
@@ -163,7 +163,8 @@ TEST(Backstops, CountMessagesOnlyBeforeTheFirstFault) {
   EXPECT_TRUE(counts({"cluster.config.heartbeat=1ms", "workload.think=1s"}));
   EXPECT_TRUE(counts({"cluster.network.fifo=false", "cluster.network.latency=1ms"}));
   EXPECT_TRUE(counts({}, R"(faults { kind: "packet_loss" at: "1s" lasts: "1s" })"));
-  EXPECT_FALSE(counts({}, R"(faults { kind: "packet_loss" at: "0s" lasts: "1s" })"));
+  EXPECT_TRUE(counts({}, R"(faults { kind: "crash" at: "0s" lasts: "6s" targets: "n2" })"));
+  EXPECT_FALSE(counts({}, R"(faults { kind: "packet_loss" at: "0s" lasts: "6s" targets: "all" })"));
   for (const char* set : {"cluster.network.fifo=false", "cluster.network.duplicate=1%", "cluster.protocol=gossip"})
     EXPECT_FALSE(counts({set})) << set;
 }

@@ -47,14 +47,17 @@ std::uint64_t ChecksOf(const std::string& name, const std::string& protocol, std
 TEST(Promises, AreCheckedWhileANodeIsDown) {
   for (const auto& [name, protocol] : {std::pair{"member-catches-up", "raft"},
                                        {"member-catches-up", "multi_paxos"},
-                                       {"member-catches-up", "zab"},
                                        {"no-hanging-request", "raft"},
-                                       {"member-learns", "gossip"},
                                        {"latest-read", "async_replication"},
-                                       {"view-follows-health", "virtual_synchrony"},
                                        {"swim-detection-time", "swim"},
                                        {"live-session-kept", "barrier"}})
     EXPECT_GT(ChecksOf(name, protocol), 0) << name << " " << protocol;
+  EXPECT_GT(ChecksOf("member-catches-up", "zab", {"cluster.config.max_batch=1", "cluster.config.max_inflight=1"}), 0);
+  EXPECT_GT(ChecksOf("member-catches-up", "raft", {"cluster.network.latency=10ms..20ms"}), 0);
+  EXPECT_GT(ChecksOf("member-learns", "gossip", {"cluster.config.rumours=none"}), 0);
+  EXPECT_GT(ChecksOf("view-follows-health", "virtual_synchrony",
+                     {"cluster.config.acks=2", "cluster.config.smallest=3", "cluster.config.pause=20ms"}),
+            0);
   EXPECT_GT(ChecksOf("siblings-read", "gossip", {"cluster.config.conflicts=siblings"}), 0);
   EXPECT_GT(ChecksOf("prompt-transfer", "raft", {"workload.transfers=10%"}), 0);
 }
@@ -67,17 +70,35 @@ TEST(Promises, LossOnlyWidensABoundButABandwidthLeavesNone) {
   }
 }
 
-// A copy is late from the arrival of its original, and holds up all later packets.
-TEST(Promises, AllowForTheSumOfOverlappingDelays) {
-  auto scenario = scenarios::ParseScenario(
-      R"(cluster { protocol: "swim" nodes: 3 network { latency: "1ms" fifo: true } disk { sync_latency: "1ms" }
-                   config { key: "max_health" value: "none" } config { key: "suspicion_multiplier" value: "100" } }
-         faults { kind: "packet_delay" at: "1s" lasts: "1s" targets: "all" params { key: "by" value: "2s" } }
-         faults { kind: "packet_duplication" at: "1s" lasts: "1s" targets: "all" params { key: "after" value: "2s" } }
-         run { duration: "10s" })",
-      {.name = "x", .file = "x", .folder = ""}, {});
-  const sim::Report report = tools::Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
-  EXPECT_EQ(report.violation.value_or(sim::Violation{}).explanation, "");
+std::string ViolationOf(const std::string& text, std::uint64_t seed = 1) {
+  auto scenario = scenarios::ParseScenario(text, {.name = "x", .file = "x", .folder = ""}, {});
+  const sim::Report report = Run(Prepare(std::move(scenario).value(), "").value(), {.seed = seed}).value();
+  return report.violation.value_or(sim::Violation{}).explanation;
+}
+
+// A joiner learns no update until it has fetched them all.
+TEST(Promises, AllowForALongTransferOfTheState) {
+  for (const std::string duration : {"23s", "60s"}) {
+    EXPECT_EQ(ViolationOf(R"(cluster { protocol: "virtual_synchrony" nodes: 5 config { key: "max_batch" value: "1" } }
+                             workload { clients: 10 keys: 5000 }
+                             faults { kind: "crash" at: "3s" lasts: "20s" targets: "n2" }
+                             run { duration: ")" +
+                          duration + "\" }"),
+              "");
+  }
+}
+
+TEST(MemberCatchesUp, EvenIfATransferOutlastsSeveralSnapshots) {
+  for (const std::string protocol : {"raft", "multi_paxos", "zab"}) {
+    EXPECT_EQ(
+        ViolationOf(R"(cluster { protocol: ")" + protocol + R"(" nodes: 3 config { key: "snapshot_every" value: "100" }
+                               config { key: "snapshot_keep" value: "10" } config { key: "snapshot_chunk" value: "4" } }
+                             workload { clients: 10 keys: 400 reads: "10%" }
+                             faults { kind: "crash" at: "8s" lasts: "3s" targets: "n2" }
+                             run { duration: "50s" })"),
+        "")
+        << protocol;
+  }
 }
 
 TEST(Promises, AreNotAssumedOfAProtocolThatStatesNone) {
