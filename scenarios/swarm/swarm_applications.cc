@@ -29,7 +29,7 @@ class Applications {
       DrawImpatience(*scenario_.mutable_traces()->mutable_exporter());
     } else {
       DrawFaults(chooser, conditions_, scenario_);
-      DrawFaultsAtApplications(chooser, conditions_, scenario_);
+      DrawFaultsOutsideCluster(chooser, conditions_, scenario_);
     }
     if (draw_.Chance(15) && scenario_.traces().generated().services() > 1) {
       const char* const mode = draw_.OneOf(std::array{"strip", "truncate", "parent", "tracestate"});

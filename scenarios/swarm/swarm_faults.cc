@@ -125,21 +125,23 @@ class Storm {
     DrawReplacement();
   }
 
-  // Other drawn faults aim at members or tiers, and hit an application only if it happens to be their trigger.
-  void DrawAtApplications(bool may_move_clocks, bool may_delay) {
+  // Other drawn faults hit an application only if it happens to be their trigger, and seldom hit the links of a tier.
+  void DrawOutsideCluster(bool may_move_clocks, bool may_delay) {
     constexpr std::array kOfClocks{"clock_step",  "clock_step",   "clock_strobe", "clock_freeze",
                                    "clock_drift", "clock_wander", "leap_second",  "clock_discipline"};
-    constexpr std::array kOthers{
-        "pause",        "hang",        "slow_cpu",           "partition",         "clog",
-        "packet_delay", "packet_loss", "packet_duplication", "packet_reordering", "connection_reset"};
-    Stream draw = Of("faults at applications");
-    const auto add = [&](std::string_view name, bool may, std::uint32_t percent) {
+    constexpr std::array kOfProcesses{"pause", "hang", "slow_cpu", "partition", "partition"};
+    constexpr std::array kOfLinks{"clog", "packet_delay", "packet_loss", "packet_duplication", "packet_reordering"};
+    Stream draw = Of("faults outside the cluster");
+    const auto add = [&](std::string_view name, bool may, std::uint32_t percent, const std::string& target) {
       if (!draw.Chance(percent) || !may || !Allows(name)) return;
       const auto kind = std::ranges::find(sim::FaultKinds(), name, &sim::FaultKind::name);
-      DrawRecurring(**kind, kAllKinds.front(), "application's ", "application");
+      DrawRecurring(**kind, {name, 0, 0, 0, 20}, target + "'s ", target.c_str());
     };
-    add(draw.OneOf(kOfClocks), may_move_clocks, 50);
-    add(draw.OneOf(kOthers), may_delay, 35);
+    add(draw.OneOf(kOfClocks), may_move_clocks, 50, "application");
+    add(draw.OneOf(kOfProcesses), may_delay, 30, "application");
+    add(draw.OneOf(kOfLinks), may_delay, 50, "application");
+    for (const auto& tier : scenario_.traces().tiers())
+      add(draw.OneOf(kOfLinks), may_delay, 25, "tier:" + tier.name() + "/any");
   }
 
  private:
@@ -363,11 +365,11 @@ void DrawFaults(core::Chooser& chooser, const StormConditions& conditions, Scena
   Storm(chooser, conditions, scenario).Draw();
 }
 
-void DrawFaultsAtApplications(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
+void DrawFaultsOutsideCluster(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
   const auto& tiers = scenario.traces().tiers();
   const bool limits_skew = !scenario.expect().max_clock_skew().empty() ||
                            std::ranges::any_of(tiers, &faultline::scenarios::Tier::has_assemble);
-  Storm(chooser, conditions, scenario).DrawAtApplications(!limits_skew, scenario.expect().max_dropped().empty());
+  Storm(chooser, conditions, scenario).DrawOutsideCluster(!limits_skew, scenario.expect().max_dropped().empty());
 }
 
 }  // namespace scenarios

@@ -229,8 +229,14 @@ TEST(Swarm, DrawsTheApplicationsButNoLossThatTheScenarioForbids) {
     }
     return seen;
   };
-  EXPECT_EQ(drawn_with(""), (std::set<std::string>{"crash", "give_up", "header_damage", "rich", "shutdown"}));
-  EXPECT_EQ(drawn_with("expect { max_dropped: '0%' }"), std::set<std::string>{"header_damage"});
+  std::set<std::string> kinds{"header_damage"};
+  EXPECT_EQ(drawn_with("expect { max_dropped: '0%' max_clock_skew: '1s' }"), kinds);
+  kinds.insert(
+      {"clock_discipline", "clock_drift", "clock_freeze", "clock_step", "clock_strobe", "clock_wander", "leap_second"});
+  EXPECT_EQ(drawn_with("expect { max_dropped: '0%' }"), kinds);
+  kinds.insert({"crash", "give_up", "rich", "shutdown", "pause", "hang", "slow_cpu", "partition", "clog",
+                "packet_delay", "packet_loss", "packet_duplication", "packet_reordering"});
+  EXPECT_EQ(drawn_with(""), kinds);
 }
 
 // Leaving out one kind must not change the draws of the others.
