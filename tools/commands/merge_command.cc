@@ -230,7 +230,7 @@ bool HasHoles(const Review& review, const MergeOptions& options) {
 
 // Builds that were not compared may differ.
 int CodeOfChanges(const BuildChanges& found) {
-  if (found.pairs == 0) return kInconclusive;
+  if (found.pairs == 0 || found.HasTooFewRuns()) return kInconclusive;
   return found.changes.empty() ? kAsExpected : kUnexpected;
 }
 
@@ -349,9 +349,9 @@ void DescribeMerge(Command& command) {
               "a planted bug's cause: it is no failure, but its absence is; may be given several times");
   command.Add("--baseline FOLDER", options.baseline,
               "a corpus from before a change: only other causes are failures, and changed counters are listed");
-  command.Add(
-      "--fail-on-changes", options.fails_on_changes,
-      "with --baseline: exit with 1 if a counter has changed, activity aside, and with 2 if no runs could be compared");
+  command.Add("--fail-on-changes", options.fails_on_changes,
+              "with --baseline: exit with 1 if a counter has changed, activity aside, and with 2 if too few runs were "
+              "compared");
   command.Add("--sightings FILE", options.sightings,
               "a file that records when each cause was seen; it is read and updated");
   command.Add("--require-assertions", options.requires_assertions,

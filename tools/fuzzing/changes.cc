@@ -100,6 +100,8 @@ BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCoun
     const auto twin = earlier.find({campaign.TargetOf(number).name, run.seed});
     if (twin == earlier.end()) continue;
     ++found.pairs;
+    const CampaignCounters::Target& target = campaign.TargetOf(number);
+    found.has_other_settings |= std::ranges::count(baseline.targets, target) == 0;
     found.other_digests += twin->second->digest != run.digest ? 1 : 0;
     found.other_parameters += twin->second->drawn != run.drawn ? 1 : 0;
     std::map<std::string_view, std::pair<std::uint64_t, std::uint64_t>> values;  // before, and now

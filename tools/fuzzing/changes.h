@@ -32,8 +32,12 @@ struct BuildChanges {
   bool baseline_has_counters = false, campaign_has_counters = false;
   std::uint64_t pairs = 0;  // runs of the same target and seed
   std::uint64_t other_digests = 0, other_parameters = 0;
+  bool has_other_settings = false;  // by --set
   // Each list begins with the clearest change. Activity is the number of events, messages and operations of disks.
   std::vector<CounterChange> changes{}, activity{};
+
+  // With fewer than 20 runs, the sign test cannot tell a change from chance, however many counters it has moved.
+  [[nodiscard]] bool HasTooFewRuns() const { return pairs < 20 && other_digests > 0 && changes.empty(); }
 };
 
 BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCounters& campaign);

@@ -57,11 +57,17 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
     return {std::string("not compared: ") + (found.campaign_has_counters ? "the baseline" : "this corpus") +
             " lacks the counters of its runs; `fuzz` keeps them since 0.4.0"};
   }
-  if (found.pairs == 0) return {"not compared: the baseline has no run with the same scenario, protocol and seed"};
+  if (found.pairs == 0) {
+    return {"not compared: the baseline has no run with the same scenario, protocol and seed",
+            "give both campaigns the same arguments, and spell each scenario's path alike"};
+  }
   std::vector<std::string> sentences{
       absl::StrCat(found.changes.empty() ? "none" : Count(found.changes.size(), "counter"), " in ",
                    Count(found.pairs, "run"), " with the baseline's seeds, of which ", Grouped(found.other_digests),
                    found.other_digests == 1 ? " has" : " have", " another digest")};
+  if (found.HasTooFewRuns()) sentences.emplace_back("these are too few runs to show any change");
+  if (found.has_other_settings)
+    sentences.emplace_back("the baseline had other --set options, which may explain a change");
   if (found.other_parameters > 0) {
     sentences.push_back(Count(found.other_parameters, "run") +
                         " drew other parameters than in the baseline, which can hide a change");
@@ -69,9 +75,12 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
   return sentences;
 }
 
+// The effect is a share of the larger value, but readers expect a share of the earlier one.
 std::string EffectWords(const CounterChange& change) {
-  constexpr std::uint64_t kPercent = 10'000;
-  return absl::StrCat(change.Rises() ? "+" : "-", (change.effect_ppm + kPercent / 2) / kPercent, " %");
+  constexpr std::uint64_t kWhole = 1'000'000;
+  const std::uint64_t earlier = change.Rises() ? kWhole - change.effect_ppm : kWhole;
+  if (earlier == 0) return "up from 0";
+  return absl::StrCat(change.Rises() ? "+" : "-", Grouped((100 * change.effect_ppm + earlier / 2) / earlier), " %");
 }
 
 std::string ExampleWords(const CounterChange& change) {

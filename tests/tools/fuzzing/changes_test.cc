@@ -66,6 +66,23 @@ TEST(Changes, ACounterThatVanishesHasFallen) {
   EXPECT_EQ(EffectWords(found.changes.front()), "-100 %");
 }
 
+TEST(Changes, TheSizeIsAShareOfTheEarlierValue) {
+  const auto words = [](std::uint64_t before, std::uint64_t now) {
+    return EffectWords(ChangesBetween(Campaign(Always(before)), Campaign(Always(now))).changes.at(0));
+  };
+  EXPECT_EQ(words(1, 4), "+300 %");
+  EXPECT_EQ(words(4, 1), "-75 %");
+  EXPECT_EQ(words(0, 1), "up from 0");
+}
+
+TEST(Changes, TooFewRunsAndOtherSettingsAreNamed) {
+  CampaignCounters few = Campaign(Always(2), "halted", 1991);
+  few.targets.front().sets = {"workload.clients=4"};
+  const BuildChanges found = ChangesBetween(Campaign(Always(1), "halted"), few);
+  EXPECT_TRUE(found.HasTooFewRuns());
+  EXPECT_THAT(ChangesText(found, false), AllOf(HasSubstr("too few runs"), HasSubstr("other --set options")));
+}
+
 TEST(Changes, NeitherNoiseNorATinyShiftIsOne) {
   const CampaignCounters before = Campaign(Always(1000));
   EXPECT_THAT(ChangesBetween(before, Campaign([](std::uint64_t seed) { return seed % 2 * 5000; })).changes, IsEmpty());

@@ -327,9 +327,9 @@ TEST_F(Campaigns, ReadResultFilesSavedOnWindows) {
   for (const fs::path& path : results) {
     const std::string text = *scenarios::ReadFile(path.string(), 1 << 26);
     fs::path saved = path;
-    ASSERT_TRUE(
-        scenarios::WriteFile(saved.replace_extension(".RESULTS").string(), harness::Saved(text)[1].second).ok());
+    if (path.extension() == ".results") saved.replace_extension(".RESULTS");
     fs::remove(path);
+    ASSERT_TRUE(scenarios::WriteFile(saved.string(), harness::Saved(text)[1].second).ok());
   }
   EXPECT_EQ(Faultline("merge " + Path("whole")).out, told.out);
   EXPECT_EQ(Faultline("merge " + Path("joined") + " " + Path("whole")).code, kUnexpected);
