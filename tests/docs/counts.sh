@@ -34,8 +34,6 @@ says docs/collectors/collector-model.md "Collector's $(grep -c '^ *{"[a-z_]*", T
 says docs/development/collector.md \
   "all $(sed -n '/ Cases() {$/,/^}/p' tests/tools/sizing/real_collector_test.cc | grep -c '^      {') cases"
 
-backstops=$(grep -l 'kTraits = .*kBackstop' invariants/*/*.cc | sed 's,.*/,,; s/\.cc$//; s/_/-/g' | enumerate)
-says docs/reference/invariants.md "The backstops are $backstops."
 says docs/servers/own-server.md "The built-in scenarios are $(basename -s .txtpb scenarios/programs/*.txtpb | enumerate)."
 
 for page in docs/*.md docs/*/*.md; do

@@ -36,10 +36,12 @@ invariants() {
       next
     }
     FILENAME != "-" {
+      if (/kTraits = .*kBackstop/) backstop = FILENAME
       if (/^REGISTER_INVARIANT\(/ || call != "") call = call $0
       if (call !~ /\);$/) next
       split(call, quoted, "\"")
       name = quoted[2]
+      if (backstop == FILENAME) mark[name] = " *(backstop)*"
       depth = split(FILENAME, path, "/")
       family[name] = path[depth - 1]
       if (family[name] != families[count]) families[++count] = family[name]
@@ -58,7 +60,7 @@ invariants() {
       gsub(/\|/, "\\|")
       split($0, cell, /  +/)
       source = substr(cell[3], 2, length(cell[3]) - 2)
-      rows[family[$1]] = rows[family[$1]] "| `" $1 "` | " cell[2] " | " source " | " substr(facts[$1], 3) " |\n"
+      rows[family[$1]] = rows[family[$1]] "| `" $1 "` | " cell[2] mark[$1] " | " source " | " substr(facts[$1], 3) " |\n"
       delete family[$1]
     }
     END {

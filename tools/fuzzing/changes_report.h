@@ -9,7 +9,7 @@
 
 namespace tools {
 
-// What was compared, and the result. A warning may follow in a second sentence.
+// The runs that were compared, and the result. A warning may follow in a second sentence.
 std::vector<std::string> ComparisonSentences(const BuildChanges& found);
 // "+18 %"
 std::string EffectWords(const CounterChange& change);

@@ -10,7 +10,7 @@ namespace tools {
 
 // Without a newline.
 std::string ReportJson(const sim::Report& report);
-// The parts of that object that count what happened in the run.
+// The parts of that object that count the events of the run.
 std::string CountersJson(const sim::Report& report);
 
 }  // namespace tools
