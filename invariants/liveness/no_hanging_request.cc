@@ -47,8 +47,7 @@ struct NoHangingRequest {
   ByNode<facts::ViewInstalled> views;
   core::TrueTime installed{};  // the last view at any node
   Request suspect;
-  std::optional<core::NodeId>
-      outwaited;  // the client of the suspect, if that has outlasted the last view's installation
+  std::optional<core::NodeId> outwaited;  // the suspect's client, if it waited from before the last view
   core::TrueTime alarm = kNever;
 
   Ruling On(core::NodeId /*nobody*/, const facts::AnswersPromised& f) {

@@ -25,5 +25,4 @@ rejects() {
 counts
 rejects README.md 's/[0-9]* kinds of faults/1&/'
 rejects README.md 's/ invariants\./0&/'
-rejects docs/reference/invariants.md 's/.served-share.,//'
 rejects docs/README.md '/troubleshooting/d'

@@ -50,8 +50,7 @@ void AddPromisesOfPace(const sim::Plan& plan, std::vector<Promise>& promises) {
   const core::Duration recovery = plan.patience;
   if (plan.nodes > kMostMembers || recovery == core::Duration{} || !plan.disk.sync) return;
   const bool has_bound = sim::AttemptsUnderLoss(plan.peer) > 0;
-  // Catching up is owed only under a steady leader, so it does not matter if slow answers now and then cause an
-  // election.
+  // Catching up is owed only under a steady leader, so slow answers may cause an election now and then.
   constexpr int kAllowanceUnderLeader = 2;
   if (needs.catch_up_batch > 0 && has_bound && HasTimeForAnswers(plan, kAllowanceUnderLeader))
     promises.emplace_back(sim::CatchUpBounds(plan));
