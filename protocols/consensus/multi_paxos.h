@@ -984,7 +984,7 @@ struct NodeOf {
   const Snapshot& SnapshotFor(const CatchUp& m, Asker& asker) {
     constexpr std::uint32_t kRestartsBeforeCopy = 3;
     if (m.snapshot == Index{} || m.snapshot >= snapshot.index) return snapshot;
-    if (asker.outgoing && asker.outgoing->index >= m.snapshot) return *asker.outgoing;
+    if (asker.outgoing && asker.outgoing->index >= std::max(m.snapshot, m.first)) return *asker.outgoing;
     if (++asker.restarts >= kRestartsBeforeCopy) asker.outgoing = snapshot;
     return snapshot;
   }
