@@ -39,9 +39,10 @@ void Announcements::OnStart(std::uint32_t node, core::TrueTime now, Emit emit) {
 
 void Announcements::Take(const Speaker& speaker, Statement statement, std::string_view line, Emit emit) try {
   if (has_stopped() || (!statement.is_logged && !plan_.written.Has(statement.kind))) return;
-  if (statement.kind == FactKind::kId) return Name(speaker.node, *statement.name);
   Life& life = nodes_[speaker.node];
-  life.has_spoken = true;
+  // A follower may rightly log no more than its id, whereas an adapter must go on to announce its disk.
+  life.has_spoken |= statement.is_logged || statement.kind != FactKind::kId;
+  if (statement.kind == FactKind::kId) return Name(speaker.node, *statement.name);
   life.heard = last_of_kind_[statement.kind] = speaker.now;
   const std::optional<core::NodeId> other = statement.name ? NodeNamed(*statement.name) : core::NodeId{speaker.node};
   // A leader knows of followers that have never started.
