@@ -21,12 +21,15 @@ struct RecentMap {
     V* const value = newer.Find(key);
     return value != nullptr ? value : older.Find(key);
   }
+  void Prefetch(const core::Fingerprint& key) const {
+    newer.Prefetch(key);
+    older.Prefetch(key);
+  }
   // Returns the key's value, and whether it is new.
   std::pair<V*, bool> TryEmplace(const core::Fingerprint& key) {
     if (newer.size() >= kept) {
       std::swap(newer, older);
-      const core::FingerprintMap<V> empty;
-      newer = empty;  // a copy keeps the memory, which a move would free
+      newer.Clear();
     }
     if (V* const value = older.Find(key)) return {value, false};
     return newer.TryEmplace(key);

@@ -13,7 +13,10 @@ void SpanStamps::Enter(core::NodeId node, const facts::ChildStarted& f, core::Tr
     if (parent == nullptr) parent = older.Find(KeyOfSpan(f.trace, f.parent));
     if (parent != nullptr) Count({*parent, stamp});
   }
-  if (recent.size() >= kRemembered) older = std::exchange(recent, {});
+  if (recent.size() >= kRemembered) {
+    std::swap(recent, older);
+    recent.Clear();
+  }
   recent.TryEmplace(KeyOfSpan(f.trace, f.span), stamp);
 }
 

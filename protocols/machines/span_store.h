@@ -44,6 +44,10 @@ struct SpanStore {
       batches.push_back(command);
       return {tracing::KeepFirstDecisions(command, decisions), 0};
     }
+    constexpr std::size_t kMostInCache = 4096;
+    if (spans.size() > kMostInCache) {
+      for (const tracing::SpanSummary& span : command.spans()) spans.Prefetch(span.content);
+    }
     Result result{command, 0};
     const auto batch = static_cast<std::uint32_t>(batches.size());
     std::uint32_t position = 0;

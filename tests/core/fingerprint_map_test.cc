@@ -45,6 +45,16 @@ TEST(FingerprintMap, MatchesStdMapDespiteCollisions) {
   }
 }
 
+TEST(FingerprintMap, AClearedMapIsFilledAgain) {
+  FingerprintMap<std::uint64_t> map;
+  for (std::uint64_t key = 0; key < 100; ++key) map[{key, key % 3}] = key;
+  map.Clear();
+  EXPECT_TRUE(map.empty());
+  EXPECT_TRUE(map.TryEmplace({7, 1}, 70).second);
+  EXPECT_EQ(*map.Find({7, 1}), 70U);
+  EXPECT_EQ(map.Find({0, 0}), nullptr);
+}
+
 TEST(FingerprintMap, CopiesAreIndependent) {
   FingerprintMap<int> map;
   map[{1, 1}] = 1;
