@@ -5,26 +5,33 @@
 namespace core {
 namespace {
 
-// Little-endian on every machine. g++ 12 does not merge the loop into one load.
-std::uint64_t LoadLittleEndian(const char* bytes, std::size_t count) {
-  std::uint64_t word = 0;
-  if (std::endian::native == std::endian::little && count == sizeof(word)) {
-    std::memcpy(&word, bytes, sizeof(word));
-    return word;
+template <class Word>
+std::uint64_t LoadLittleEndian(const char* bytes) {
+  Word word = 0;
+  std::memcpy(&word, bytes, sizeof(word));
+  if constexpr (std::endian::native == std::endian::little) return word;
+  return __builtin_bswap64(word) >> 8 * (sizeof(std::uint64_t) - sizeof(word));
+}
+
+// One to seven bytes. The loads overlap, since the processor could not predict the end of a loop.
+std::uint64_t LoadTail(const char* bytes, std::size_t count) {
+  if (count >= 4) {
+    return LoadLittleEndian<std::uint32_t>(bytes) | LoadLittleEndian<std::uint32_t>(bytes + count - 4)
+                                                        << 8 * (count - 4);
   }
-  for (std::size_t i = 0; i < count; ++i) {
-    word |= static_cast<std::uint64_t>(static_cast<unsigned char>(bytes[i])) << (8 * i);
-  }
-  return word;
+  const auto byte = [bytes](std::size_t at) { return LoadLittleEndian<std::uint8_t>(bytes + at) << 8 * at; };
+  return byte(0) | byte(count / 2) | byte(count - 1);
 }
 
 }  // namespace
 
 void Fingerprint::MixBytes(std::string_view bytes) {
+  Fingerprint state = *this;  // the bytes might alias the members, which would then be stored after each word
   std::size_t at = 0;
-  for (; at + 8 <= bytes.size(); at += 8) Mix(LoadLittleEndian(bytes.data() + at, 8));
-  if (at < bytes.size()) Mix(LoadLittleEndian(bytes.data() + at, bytes.size() - at));
-  Mix(bytes.size());
+  for (; at + 8 <= bytes.size(); at += 8) state.Mix(LoadLittleEndian<std::uint64_t>(bytes.data() + at));
+  if (at < bytes.size()) state.Mix(LoadTail(bytes.data() + at, bytes.size() - at));
+  state.Mix(bytes.size());
+  *this = state;
 }
 
 std::string ToHex(const Fingerprint& fingerprint) {

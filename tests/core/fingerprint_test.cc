@@ -26,6 +26,19 @@ RC_GTEST_PROP(Multiply, GivesBothHalvesOfTheProduct, (std::uint64_t a, std::uint
   RC_ASSERT(product.low == static_cast<std::uint64_t>(whole));
 }
 
+TEST(Fingerprint, MixesBytesAsLittleEndianWordsAndThenTheirCount) {
+  for (std::string bytes; bytes.size() < 20; bytes += static_cast<char>(0xF0 - 9 * bytes.size())) {
+    std::vector<std::uint64_t> words((bytes.size() + 7) / 8);
+    for (std::size_t at = 0; at < bytes.size(); ++at)
+      words[at / 8] |= std::uint64_t{static_cast<unsigned char>(bytes[at])} << 8 * (at % 8);
+    Fingerprint mixed, expected;
+    mixed.MixBytes(bytes);
+    for (const std::uint64_t word : words) expected.Mix(word);
+    expected.Mix(bytes.size());
+    EXPECT_EQ(mixed, expected) << bytes.size();
+  }
+}
+
 struct Pair {
   int a{};
   int b{};
