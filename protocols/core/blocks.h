@@ -35,6 +35,7 @@ struct FreeStack {
 using FreeBlocks = std::array<FreeStack, kBlockClasses>;
 extern constinit thread_local FreeBlocks free_blocks;
 void* NewBlock(std::size_t block_class);
+void* NewLargeBlock(std::size_t bytes);
 void GiveToFullStack(void* block, std::size_t block_class) noexcept;
 
 constexpr std::size_t BlockClass(std::size_t bytes) {
@@ -44,7 +45,7 @@ constexpr std::size_t BlockClass(std::size_t bytes) {
 
 [[gnu::always_inline]] inline void* TakeBlock(std::size_t bytes) {
   const std::size_t block_class = BlockClass(bytes);
-  if (Rarely(block_class >= kBlockClasses)) return ::operator new(bytes);
+  if (Rarely(block_class >= kBlockClasses)) return NewLargeBlock(bytes);
   FreeStack& stack = free_blocks[block_class];
   if (Rarely(stack.top == stack.bottom)) return NewBlock(block_class);
   void* const block = *--stack.top;

@@ -28,12 +28,14 @@ class Boxed {
   }
 
   const T* get() const { return value_; }  // null: it is empty
-  T& Open();                               // an empty box gets T{} first
+  // An empty box gets T{} first.
+  T& Open() { return value_ != nullptr ? *value_ : Fill(); }
 
   Fingerprint fingerprint() const;
   void AppendTo(std::string& text) const;
 
  private:
+  [[gnu::noinline]] T& Fill();
   void Free() noexcept;
 
   T* value_ = nullptr;

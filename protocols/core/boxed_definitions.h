@@ -17,8 +17,8 @@ Boxed<T>::Boxed(const Boxed& other) {
 }
 
 template <class T>
-T& Boxed<T>::Open() {
-  if (value_ == nullptr) value_ = ::new (PoolAllocator<T>().allocate(1)) T{};
+T& Boxed<T>::Fill() {
+  value_ = ::new (PoolAllocator<T>().allocate(1)) T{};
   return *value_;
 }
 

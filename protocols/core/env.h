@@ -16,6 +16,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/contract.h"
 #include "protocols/core/fields.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/process.h"
 #include "protocols/core/types.h"
@@ -271,24 +272,29 @@ namespace internal {
 template <class Inner>
 class BorrowedEffects {
  public:
-  [[gnu::noinline]] BorrowedEffects() : effects_(std::move(Spare())) {
-    if (effects_ == nullptr) effects_ = std::make_unique<Effects<Inner>>();
-  }
-  [[gnu::noinline]] ~BorrowedEffects() {
-    effects_->Clear();
-    Spare().swap(effects_);
-  }
-  BorrowedEffects(const BorrowedEffects&) = delete;
-  BorrowedEffects& operator=(const BorrowedEffects&) = delete;
+  BorrowedEffects() : effects_(Usually(spare_ != nullptr) ? std::exchange(spare_, nullptr) : Make()) {}
 
   Effects<Inner>& operator*() const { return *effects_; }
+  // The effects must be empty again. After an exception, they are freed instead.
+  void GiveBack() {
+    if (Usually(spare_ == nullptr)) spare_ = effects_.release();
+  }
 
  private:
-  static std::unique_ptr<Effects<Inner>>& Spare() {
-    thread_local std::unique_ptr<Effects<Inner>> spare;
-    return spare;
+  struct Free {
+    [[gnu::noinline]] void operator()(Effects<Inner>* effects) const { delete effects; }
+  };
+  struct EndOfThread {
+    ~EndOfThread() { Free()(std::exchange(spare_, nullptr)); }
+  };
+  [[gnu::noinline]] static Effects<Inner>* Make() {
+    thread_local const EndOfThread kEnd;
+    return new Effects<Inner>();
   }
-  std::unique_ptr<Effects<Inner>> effects_;
+
+  // A plain pointer, because each use of a thread's object with a destructor checks whether that is registered.
+  static constinit inline thread_local Effects<Inner>* spare_ = nullptr;
+  std::unique_ptr<Effects<Inner>, Free> effects_;
 };
 
 // Converts to the outer node's type where that is constructed, which saves a move.
@@ -298,7 +304,7 @@ struct Lifted {
   operator To() const { return Outer::Lift(std::move(inner)); }  // NOLINT(google-explicit-constructor)
 };
 
-// Not inline, so that all steps of an inner node share one copy.
+// Empties `effects`. Not inline, so that all steps of an inner node share one copy.
 template <class Inner, class Outer, class OnReply>
 [[gnu::noinline]] void PassOn(Effects<Inner>& effects, Env<Outer>& outer, OnReply&& on_reply) {
   using Record = Lifted<Outer, typename Outer::Record, typename Inner::Record>;
@@ -318,6 +324,7 @@ template <class Inner, class Outer, class OnReply>
     if (!IsOmittedFrom<typename Outer::Fact>(fact)) outer.Announce(Fact{fact});
   }
   for (auto& replied : effects.replied) on_reply(replied.to, std::move(replied.reply));
+  effects.Clear();
 }
 
 }  // namespace internal
@@ -326,11 +333,12 @@ template <class Inner, class Outer, class OnReply>
 // or fact to the outer node's type. Replies go to `on_reply`, where the outer node interprets them.
 template <class Inner, class Outer, class Step, class OnReply>
 void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& step, OnReply&& on_reply) {
-  const internal::BorrowedEffects<Inner> borrowed;
+  internal::BorrowedEffects<Inner> borrowed;
   Effects<Inner>& effects = *borrowed;
   Env<Inner> env(outer.node_context(), config, effects);
   step(env);
   if (!effects.empty()) internal::PassOn(effects, outer, std::forward<OnReply>(on_reply));
+  borrowed.GiveBack();
 }
 
 // Released names.

@@ -69,7 +69,7 @@ struct Held {
   // Empties `from`. Usually the last sync has released every output, and the lists can simply be swapped.
   void Add(List<T>& from, std::uint64_t until) {
     if (from.empty()) return;
-    Usually(outputs.empty()) ? outputs.swap(from) : AppendAll(from);
+    Usually(outputs.empty()) && Usually(from.capacity() <= kMostKept) ? outputs.swap(from) : AppendAll(from);
     marks.push_back({until, outputs.size()});
   }
   template <class Leave>
@@ -86,10 +86,19 @@ struct Held {
     if (!all) return DropDurable(synced);
     outputs.clear();
     marks.clear();
+    if (Rarely(outputs.capacity() > kMostKept)) FreeRoom();
   }
 
  private:
+  // In a large cluster, every node would otherwise keep room for its longest broadcast, outside the cache.
+  static constexpr std::size_t kMostKept = 64;
+
+  [[gnu::noinline]] void FreeRoom() { List<T>().swap(outputs); }
   [[gnu::noinline]] void AppendAll(List<T>& from) {
+    if (outputs.empty() && 4 * from.size() > from.capacity()) {
+      outputs.swap(from);
+      return from.reserve(outputs.capacity());
+    }
     for (T& output : from) outputs.emplace_back(std::move(output));
     from.clear();
   }

@@ -36,15 +36,20 @@ Depot& TheDepot() {
   return depot;
 }
 
-// A run's blocks are spread over more small pages than the TLB holds, so a slab asks for huge pages.
-Uncut NewSlab(std::size_t bytes) {
-  constexpr std::size_t kHugePage = std::size_t{2} << 20;
-  char* const memory = static_cast<char*>(::operator new(bytes + kHugePage));
-  char* const first = memory + (kHugePage - reinterpret_cast<std::uintptr_t>(memory) % kHugePage);
+constexpr std::size_t kHugePage = std::size_t{2} << 20;
+
+// A run's blocks are spread over more small pages than the TLB holds. Returns the start of the first huge page.
+char* AskForHugePages(char* memory, std::size_t bytes) {
+  const std::size_t skipped = -reinterpret_cast<std::uintptr_t>(memory) % kHugePage;
 #ifdef MADV_HUGEPAGE
-  madvise(first, bytes, MADV_HUGEPAGE);  // only a hint: after a failure the slab has small pages
+  // Only a hint: after a failure the memory has small pages.
+  if (bytes >= skipped + kHugePage) madvise(memory + skipped, (bytes - skipped) / kHugePage * kHugePage, MADV_HUGEPAGE);
 #endif
-  return {first, bytes};
+  return memory + std::min(skipped, bytes);
+}
+
+Uncut NewSlab(std::size_t bytes) {
+  return {AskForHugePages(static_cast<char*>(::operator new(bytes + kHugePage)), bytes + kHugePage), bytes};
 }
 
 // The thread's Slabs is destroyed. Destructors of other thread-local or static objects may still use the pool.
@@ -124,6 +129,12 @@ void* NewBlock(std::size_t block_class) {
   char* const two = slabs.Cut(kCacheLine);
   GiveBlock(two + bytes, bytes);
   return two;
+}
+
+void* NewLargeBlock(std::size_t bytes) {
+  void* const block = ::operator new(bytes);
+  AskForHugePages(static_cast<char*>(block), bytes);
+  return block;
 }
 
 void GiveToFullStack(void* block, std::size_t block_class) noexcept {
