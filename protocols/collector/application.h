@@ -310,7 +310,7 @@ struct Application {
       env.Send(core::NodeId{first + child.Callee(ServiceNumber(env), generated)}, std::move(call));
     };
     if (generated.rich) AddHop(ServiceNumber(env), context.state);
-    Call headers = InjectIntoCall(std::move(context), ServiceNumber(env));
+    Call headers = InjectIntoCall(context, ServiceNumber(env));
     for (std::uint32_t number = 1; number < calls; ++number) send(number, headers);
     send(0, std::move(headers));
   }

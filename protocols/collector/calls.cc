@@ -1,23 +1,14 @@
 #include "protocols/collector/calls.h"
 
-#include <array>
 #include <string>
-#include <utility>
-#include <vector>
+#include <string_view>
 
 namespace collector::inline shipped {
 
-// The carriers outlive a call only to keep their capacity. Each use overwrites both headers.
-
-Call InjectIntoCall(tracing::PropagatedContext propagated, std::uint32_t service) {
-  thread_local std::vector<tracing::Header> carrier;
-  if (propagated.state.empty()) tracing::SetTracestateMember(propagated.state, "entry", std::to_string(service));
-  carrier.clear();
-  tracing::Inject(propagated, carrier);
-  Call call;
-  for (tracing::Header& header : carrier)
-    (header.name == "traceparent" ? call.traceparent : call.tracestate) = std::move(header.value);
-  return call;
+Call InjectIntoCall(const tracing::PropagatedContext& propagated, std::uint32_t service) {
+  return {.traceparent = tracing::FormatTraceparent(propagated.context),
+          .tracestate = propagated.state.empty() ? "entry=" + std::to_string(service)
+                                                 : tracing::FormatTracestate(propagated.state)};
 }
 
 void AddHop(std::uint32_t service, tracing::Tracestate& state) {
@@ -25,10 +16,8 @@ void AddHop(std::uint32_t service, tracing::Tracestate& state) {
 }
 
 std::optional<tracing::PropagatedContext> ExtractFromCall(const Call& call) {
-  thread_local std::array<tracing::Header, 2> carrier{{{"traceparent", ""}, {"tracestate", ""}}};
-  carrier[0].value = call.traceparent;
-  carrier[1].value = call.tracestate;
-  return tracing::Extract(carrier);
+  const std::string_view tracestate = call.tracestate;
+  return tracing::ExtractFrom(call.traceparent, {&tracestate, 1});
 }
 
 }  // namespace collector::inline shipped

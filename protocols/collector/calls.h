@@ -10,7 +10,7 @@
 namespace collector::inline shipped {
 
 // A call with only its headers. A service that received no tracestate starts one, which names it: "entry=3".
-Call InjectIntoCall(tracing::PropagatedContext propagated, std::uint32_t service);
+Call InjectIntoCall(const tracing::PropagatedContext& propagated, std::uint32_t service);
 // A rich service writes "hop3=11" to the tracestate. Services share the keys, so some replace an earlier member.
 inline constexpr std::uint32_t kHopKeys = 8;
 void AddHop(std::uint32_t service, tracing::Tracestate& state);

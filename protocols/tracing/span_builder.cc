@@ -11,6 +11,7 @@
 
 #include "google/protobuf/io/coded_stream.h"
 #include "protocols/core/check.h"
+#include "protocols/core/fingerprint_map.h"
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span_content.h"
@@ -111,9 +112,28 @@ const Span& RestOf(const GeneratedSpan& span) {
   return buffer;
 }
 
+// The fields of a service's resource and scope, without the spans.
+struct Envelope {
+  std::string resource, scope;
+  core::Fingerprint surroundings;
+};
+
+// Building and encoding these messages takes longer than the rest of a small export.
+const Envelope& EnvelopeOf(const std::string& name, bool rich) {
+  thread_local core::FingerprintMap<Envelope> known;
+  const auto [envelope, is_new] = known.TryEmplace(core::FingerprintOf(std::pair(std::string_view(name), rich)));
+  if (!is_new) return *envelope;
+  ResourceSpans resource = EnvelopeOfService(name, rich);
+  envelope->surroundings = SurroundingsOf(resource, resource.scope_spans(0));
+  envelope->scope = resource.scope_spans(0).SerializeAsString();
+  resource.clear_scope_spans();
+  envelope->resource = resource.SerializeAsString();
+  return *envelope;
+}
+
 Service ServiceOf(std::string name, bool rich) {
-  const ResourceSpans envelope = EnvelopeOfService(name, rich);
-  return {std::move(name), SurroundingsOf(envelope, envelope.scope_spans(0)), 0, rich};
+  const core::Fingerprint surroundings = EnvelopeOf(name, rich).surroundings;
+  return {std::move(name), surroundings, 0, rich};
 }
 
 }  // namespace
@@ -132,29 +152,28 @@ Batch EncodeSpans(const Service& service, std::span<const GeneratedSpan> spans) 
 Batch EncodeSummarised(const Service& service, std::span<const GeneratedSpan> spans,
                        std::span<const SpanSummary> summaries) {
   if (spans.empty()) return {};  // "senders should not make empty envelopes" (OTLP specification)
-  ResourceSpans resource = EnvelopeOfService(service.name, service.rich);
-  std::string bytes = resource.scope_spans(0).SerializeAsString();
-  resource.clear_scope_spans();
-  std::string envelope = resource.SerializeAsString(), buffer;
-  constexpr std::size_t kUsualSpan = 80, kMostPrefix = 5;
-  bytes.reserve(envelope.size() + 2 * kMostPrefix + spans.size() * (kUsualSpan + kMostPrefix));
+  const Envelope& envelope = EnvelopeOf(service.name, service.rich);
+  thread_local std::string buffer, scope;  // they keep their capacity
+  scope = envelope.scope;
   Padding padding;
   if (service.span_size > 0) padding.by_span.reserve(spans.size());
-  std::size_t padded = bytes.size();
+  std::size_t padded = scope.size();
   for (const GeneratedSpan& span : spans) {
     const std::string_view one = Encode(span, buffer);
     const std::size_t filler = one.size() + Padding::kLeast > service.span_size ? 0 : service.span_size - one.size();
     if (service.span_size > 0) padding.by_span.push_back(static_cast<std::uint32_t>(filler));
     padded += WithPrefix(one.size() + filler);
-    PutLength(faultline::otlp::ScopeSpans::kSpansFieldNumber, one.size(), bytes);
-    bytes += one;
+    PutLength(faultline::otlp::ScopeSpans::kSpansFieldNumber, one.size(), scope);
+    scope += one;
   }
-  padding.export_size = WithPrefix(envelope.size() + WithPrefix(padded));
-  PutLength(ResourceSpans::kScopeSpansFieldNumber, bytes.size(), envelope);
-  std::string head;
-  PutLength(faultline::otlp::ExportTraceServiceRequest::kResourceSpansFieldNumber, envelope.size() + bytes.size(),
-            head);
-  bytes.insert(0, head + envelope);
+  padding.export_size = WithPrefix(envelope.resource.size() + WithPrefix(padded));
+  const std::size_t resource_size = envelope.resource.size() + WithPrefix(scope.size());
+  std::string bytes;
+  bytes.reserve(WithPrefix(resource_size));
+  PutLength(faultline::otlp::ExportTraceServiceRequest::kResourceSpansFieldNumber, resource_size, bytes);
+  bytes += envelope.resource;
+  PutLength(ResourceSpans::kScopeSpansFieldNumber, scope.size(), bytes);
+  bytes += scope;
   return Batch::FromUnpadded(std::move(bytes), {summaries.begin(), summaries.end()}, service.name, std::move(padding));
 }
 

@@ -2,6 +2,7 @@
 
 #include <bit>
 #include <cstdint>
+#include <cstring>
 #include <optional>
 #include <string_view>
 
@@ -28,10 +29,6 @@ using google::protobuf::FieldDescriptor;
 using google::protobuf::RepeatedPtrField;
 using google::protobuf::internal::WireFormatLite;
 using google::protobuf::io::CodedInputStream;
-
-// Protobuf limits the depth in messages. Each level of values takes at most three (AnyValue, KeyValueList, KeyValue),
-// and at most six more enclose the outermost value.
-constexpr int kMaxMessageDepth = 3 * Batch::kMaxValueDepth + 16;
 
 // Two input bytes can decode to a message of a hundred, so the input size does not bound memory. Messages are therefore
 // counted before decoding. Returns false if they are too many, too deep or malformed.
@@ -151,7 +148,7 @@ std::uint64_t BitsOf(double value) {
 template <class Message>
 void MixEach(Fingerprint& into, const RepeatedPtrField<Message>& elements) {
   into.Mix(static_cast<std::uint64_t>(elements.size()));
-  for (const Message& element : elements) Mix(into, element);
+  for (int i = 0; i < elements.size(); ++i) Mix(into, elements[i]);
 }
 
 void Mix(Fingerprint& into, const AnyValue& value) {
@@ -235,8 +232,8 @@ void Mix(Fingerprint& into, const SpanHead& head, const Span& rest) {
 
 std::uint64_t LoadBigEndian(std::string_view bytes) {
   std::uint64_t value = 0;
-  for (const char byte : bytes) value = value << 8 | static_cast<unsigned char>(byte);
-  return value;
+  std::memcpy(&value, bytes.data(), sizeof(value));
+  return std::endian::native == std::endian::big ? value : __builtin_bswap64(value);
 }
 
 std::optional<TraceId> TraceIdFrom(std::string_view bytes) {
@@ -304,6 +301,12 @@ SpanSummary Summarise(const SpanHead& head, const Span& rest, const Fingerprint&
           .end_nanos = head.end_nanos,
           .content = content.Finished(),
           .valid = trace && IsValid(*trace) && id && IsValid(*id) && (parent || head.parent_span_id.empty())};
+}
+
+Fingerprint ContentOf(const Span& span, const Fingerprint& surroundings) {
+  Fingerprint content = surroundings;
+  Mix(content, HeadOf(span), span);
+  return content.Finished();
 }
 
 std::vector<SpanSummary> Summarise(const ExportTraceServiceRequest& request) {

@@ -13,6 +13,10 @@
 
 namespace tracing::inline shipped {
 
+// Protobuf limits the depth in messages. Each level of values takes at most three (AnyValue, KeyValueList, KeyValue),
+// and at most six more enclose the outermost value.
+inline constexpr int kMaxMessageDepth = 3 * Batch::kMaxValueDepth + 16;
+
 // Whether there are at most `most` messages. It counts them without decoding.
 bool HasFewMessages(std::string_view bytes, int most = Batch::kMaxMessages);
 
@@ -42,6 +46,8 @@ core::Fingerprint SurroundingsOf(const faultline::otlp::ResourceSpans& resource_
                                  const faultline::otlp::ScopeSpans& scope_spans);
 // The fields that are not in `head` come from `rest`.
 SpanSummary Summarise(const SpanHead& head, const faultline::otlp::Span& rest, const core::Fingerprint& surroundings);
+// SpanSummary::content alone.
+core::Fingerprint ContentOf(const faultline::otlp::Span& span, const core::Fingerprint& surroundings);
 
 // The string attribute service.name, or "".
 std::string ServiceName(const faultline::otlp::Resource& resource);

@@ -46,7 +46,7 @@ bool LengthFitsVersion(std::string_view header, std::uint64_t version) {
 }
 
 bool IsKeyStart(char c) { return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9'); }
-bool IsKeyCharacter(char c) { return IsKeyStart(c) || std::string_view("_-*/@").find(c) != std::string_view::npos; }
+bool IsKeyCharacter(char c) { return IsKeyStart(c) || c == '_' || c == '-' || c == '*' || c == '/' || c == '@'; }
 bool IsValueCharacter(char c) { return c >= ' ' && c <= '~' && c != ',' && c != '='; }
 
 // §3.3.1.3. Level 1's "tenant@vendor" is a special case.
@@ -170,7 +170,11 @@ std::optional<PropagatedContext> Extract(std::span<const Header> carrier) {
     if (absl::EqualsIgnoreCase(header.name, "traceparent")) parents.push_back(header.value);
     if (absl::EqualsIgnoreCase(header.name, "tracestate")) states.push_back(header.value);
   }
-  const std::optional<TraceContext> context = parents.size() == 1 ? ParseTraceparent(parents.front()) : std::nullopt;
+  return ExtractFrom(parents.size() == 1 ? parents.front() : std::string_view(), states);
+}
+
+std::optional<PropagatedContext> ExtractFrom(std::string_view traceparent, std::span<const std::string_view> states) {
+  const std::optional<TraceContext> context = ParseTraceparent(traceparent);
   if (!context) return std::nullopt;
   return PropagatedContext{*context, ParseTracestate(states).value_or(Tracestate{})};
 }

@@ -68,6 +68,8 @@ struct PropagatedContext {
 
 // Names are case-insensitive (§3.2.1). Returns nothing unless there is exactly one traceparent and it is valid.
 std::optional<PropagatedContext> Extract(std::span<const Header> carrier);
+// The same for the values of those headers.
+std::optional<PropagatedContext> ExtractFrom(std::string_view traceparent, std::span<const std::string_view> states);
 // Replaces both headers, and writes their names in lower case.
 void Inject(const PropagatedContext& propagated, std::vector<Header>& carrier);
 
