@@ -21,6 +21,9 @@
 // first event at or after that time. A run may have no alarms (sim/run.h), so `AtEnd` must find the same violations.
 // Facts in `using OptionalFacts = std::variant<…>` are handled if the protocol announces them, and are not required.
 //
+// `std::optional<std::uint32_t> TakeWhole(NodeId, const StoredRun&, const LogViews&)` is a shortcut for many SpanStored
+// facts. If it can show that all of them pass, it has the effect of `On`, and returns the number of checks.
+//
 // `kTraits` tells the tools how to treat an invariant (traits.h).
 //
 // Dispatch needs no search: a Panel keeps a list of listeners for each alternative of a node's Fact variant.
@@ -29,6 +32,7 @@
 #include <array>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -316,6 +320,9 @@ class MonitorOf final : public Monitor {
   [[gnu::cold]] core::Fingerprint fingerprint() const override { return core::FingerprintOf(rule_); }
   bool remembers() const override { return !std::is_empty_v<Rule>; }
   Handler HandlerOf(FactTag tag) const override {
+    if constexpr (kHandlesStored) {
+      if (tag == &kTypeTag<StoredRun>) return &HandleRun<facts::SpanStored>;
+    }
     if constexpr (HasAlarm<Rule>) {
       if (tag == &kTypeTag<facts::Health>) return &Handle<facts::Health>;
     }
@@ -357,6 +364,10 @@ class MonitorOf final : public Monitor {
   }
 
  private:
+  static constexpr bool kHandlesStored = (std::is_same_v<Facts_, facts::SpanStored> || ...) || requires {
+    requires core::AlternativeOf<facts::SpanStored, typename Rule::OptionalFacts>;
+  };
+
   template <class... F>
   static Handler HandlerAmong(FactTag tag, std::type_identity<std::variant<F...>> /*facts*/) {
     Handler handler = nullptr;
@@ -368,6 +379,26 @@ class MonitorOf final : public Monitor {
     auto& self = static_cast<MonitorOf&>(monitor);
     Ruling ruling = self.Judge(node, *static_cast<const F*>(fact), logs, now);
     return self.CountAndClear(ruling);
+  }
+  template <class F>
+  static bool HandleRun(Monitor& monitor, core::NodeId node, const void* facts, const LogViews& logs,
+                        core::TrueTime now) {
+    const StoredRun& run = *static_cast<const StoredRun*>(facts);
+    if constexpr (requires(Rule & rule) { rule.TakeWhole(node, run, logs); }) {
+      if (const std::optional<std::uint32_t> checks =
+              static_cast<MonitorOf&>(monitor).rule_.TakeWhole(node, run, logs)) {
+        monitor.judged += *checks;
+        return false;
+      }
+    }
+    bool is_broken = false;
+    for (const StoredRun::Span& span : run.spans) {
+      *run.selected = span.number;
+      if (core::Usually(!Handle<F>(monitor, node, span.fact, logs, now))) continue;
+      run.broken_at = static_cast<std::size_t>(&span - run.spans.data());
+      is_broken = true;
+    }
+    return is_broken;
   }
   template <class F>
   Ruling Judge(core::NodeId node, const F& f, [[maybe_unused]] const LogViews& logs,
@@ -444,6 +475,8 @@ class Seats {
     const core::List<Listener>& listeners = engine_facts_[fact.index()];
     if (!listeners.empty()) TellEngineFact(listeners, node, fact);
   }
+  // Like OnEngineFact for each, but quicker.
+  void TellCarried(core::NodeId node, std::span<const facts::SpanCarried> spans);
   // `index` is the place of the fact's type in Announcer::supplied.
   void OnSupplied(core::NodeId node, std::size_t index, const void* fact) { Tell(supplied_[index], node, fact); }
   void AtEnd();
@@ -482,8 +515,12 @@ class Seats {
         NoteBroken(listener.seat, node);
     }
   }
+  // Whether TellRun may replace Tell for these listeners of SpanStored.
+  bool TakesRuns(const core::List<Listener>& listeners);
+  void TellRun(core::NodeId node);
 
   LogViews logs_;
+  StoredRun run_;
 
  private:
   struct Alarm {
@@ -507,6 +544,7 @@ class Seats {
   core::NodeId broken_at_{};
   core::List<Alarm> alarms_;
   core::List<Listener> breach_listeners_;
+  core::List<Listener> run_listeners_;  // TakesRuns finds them
 };
 
 }  // namespace internal
@@ -539,6 +577,19 @@ class Panel : public internal::Seats {
   void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
     logs_.Observe(node, f, now());
     Tell(node_facts_[index], node, &f);
+  }
+  // Takes the SpanStored facts with which `announced` begins. Null: they must come one by one.
+  const StoredRun* TellStored(core::NodeId node, std::span<const typename N::Fact> announced) requires
+      core::AlternativeOf<facts::SpanStored, typename N::Fact> {
+    if (!TakesRuns(node_facts_[announced.front().index()])) return nullptr;
+    run_.spans.clear();
+    for (const auto& fact : announced) {
+      const auto* stored = std::get_if<facts::SpanStored>(&fact);
+      if (stored == nullptr) break;
+      run_.spans.emplace_back().fact = stored;
+    }
+    TellRun(node);
+    return &run_;
   }
 
  private:

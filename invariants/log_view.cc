@@ -27,14 +27,15 @@ void LogViews::Observe(core::NodeId node, const facts::SpanCarried& f) {
 void LogViews::Observe(core::NodeId /*node*/, const facts::SpanAcknowledged& f) {
   ledger_.Open().spans.index.Select(f.content);
 }
-// The most frequent fact, since a restarted node stores every span again.
 void LogViews::Observe(core::NodeId node, const facts::SpanStored& f) {
   SpanLedger& ledger = ledger_.Open();
   if (!ledger.has_tiers) return ledger.spans.index.Select(f.content);
   ledger.last_was_possible = ledger.Enter(node, f);
 }
 void LogViews::Observe(core::NodeId node, const facts::ChildStarted& f, core::TrueTime now) {
-  if (pairs_stamps_) ledger_.Open().stamps.Enter(node, f, now);
+  SpanLedger& ledger = ledger_.Open();
+  if (f.parent == 0) ledger.index().Prefetch(f.trace);
+  if (pairs_stamps_) ledger.stamps.Enter(node, f, now);
 }
 void LogViews::Observe(core::NodeId /*node*/, const facts::TraceDecided& f) {
   ledger_.Open().spans.index.Select(f.trace);
@@ -42,6 +43,14 @@ void LogViews::Observe(core::NodeId /*node*/, const facts::TraceDecided& f) {
 void LogViews::Observe(core::NodeId /*node*/, const facts::TraceFinalized& f) {
   ledger_.Open().spans.index.Select(f.trace);
 }
+
+void LogViews::Prefetch(const facts::ChildStarted& f) const {
+  ledger().stamps.recent.Prefetch(KeyOfSpan(f.trace, f.span));
+}
+void LogViews::Prefetch(const facts::SpanEmitted& f) const { ledger().index().Prefetch(f.content); }
+
+bool LogViews::TakesRuns() const { return !ledger().has_tiers; }
+void LogViews::Number(StoredRun& run) { ledger_.Open().spans.index.Number(run); }
 
 void LogViews::EnterInLedger(core::NodeId node, const LedgerFact& fact) {
   if (ledger_.get() == nullptr && std::holds_alternative<facts::Crashed>(fact)) return;
@@ -51,9 +60,10 @@ void LogViews::EnterInLedger(core::NodeId node, const LedgerFact& fact) {
         if constexpr (std::is_same_v<F, facts::SpanEmitted>) ledger.stamps.Enter(node, f);
         if (ledger.has_tiers) {
           ledger.last_was_possible = ledger.Enter(node, f);
+        } else if constexpr (std::is_same_v<F, facts::SpanEmitted>) {
+          ledger.spans.index.Select(node, f);
         } else if constexpr (!std::is_same_v<F, facts::Crashed>) {
           ledger.spans.index.Select(f.content);
-          if constexpr (std::is_same_v<F, facts::SpanEmitted>) ledger.spans.index.SetTrace(f.trace);
         }
       },
       fact);

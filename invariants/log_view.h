@@ -13,6 +13,7 @@
 
 #include "invariants/by_index.h"
 #include "invariants/slot_view.h"
+#include "invariants/stored_run.h"
 #include "protocols/core/boxed.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/backend_facts.h"
@@ -120,6 +121,14 @@ class LogViews {
       slots_.Observe(node, f);
     }
   }
+
+  // These start to load the memory that Observe will read for the fact.
+  void Prefetch(const facts::ChildStarted& f) const;
+  void Prefetch(const facts::SpanEmitted& f) const;
+
+  // With tiers, each fact changes the ledger, so the invariants must get them one by one.
+  [[nodiscard]] bool TakesRuns() const;
+  void Number(StoredRun& run);
 
   // For a run that does not ask whether children are stamped before their parents.
   void IgnoreStamps() { pairs_stamps_ = false; }

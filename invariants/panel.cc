@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "invariants/invariant.h"
+#include "invariants/span_ledger.h"
 #include "protocols/core/facts/account_facts.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
@@ -197,6 +198,40 @@ void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId n
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
   if (const auto* carried = std::get_if<facts::SpanCarried>(&fact)) logs_.Observe(node, *carried);
   core::Visit([&](const auto& f) { Tell(listeners, node, &f); }, fact);
+}
+
+void Seats::TellCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) {
+  const core::List<Listener>& listeners = engine_facts_[facts::Engine(facts::SpanCarried{}).index()];
+  if (listeners.empty()) return;
+  logs_.ledger().index().Prefetch(spans);
+  for (const facts::SpanCarried& span : spans) {
+    logs_.Observe(node, span);
+    Tell(listeners, node, &span);
+  }
+}
+
+// An observer must get a Breach just before the fact that caused it.
+bool Seats::TakesRuns(const core::List<Listener>& listeners) {
+  while (run_listeners_.size() < listeners.size()) {
+    const Listener& next = listeners[run_listeners_.size()];
+    const Monitor::Handler handler = next.seat == kNone ? nullptr : next.monitor->HandlerOf(TagOf<StoredRun>());
+    if (handler == nullptr) return false;
+    run_listeners_.push_back({next.seat, next.monitor, handler});
+  }
+  return logs_.TakesRuns();
+}
+
+// Violations are noted in the order that single facts would give.
+void Seats::TellRun(core::NodeId node) {
+  logs_.Number(run_);
+  std::vector<std::pair<std::size_t, std::size_t>> broken;
+  for (const Listener& listener : run_listeners_) {
+    if (listener.handler(*listener.monitor, node, &run_, logs_, now_))
+      broken.emplace_back(run_.broken_at, listener.seat);
+  }
+  *run_.selected = run_.spans.back().number;
+  std::ranges::sort(broken);
+  for (const auto& [position, seat] : broken) NoteBroken(seat, node);
 }
 
 void Seats::AtEnd() {

@@ -9,7 +9,7 @@
 namespace invariants {
 namespace {
 
-constexpr std::uint32_t kGuesses = 1 << 15;
+constexpr std::uint32_t kGuesses = 1 << 16;
 
 std::uint64_t Scattered(std::uint64_t word) {
   const core::Product product = core::Multiply(word, 0x9E3779B97F4A7C15);
@@ -51,7 +51,7 @@ std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
 }
 
 [[gnu::flatten]] std::uint32_t Numbering::Add(const core::Fingerprint& key) {
-  if (core::Rarely(size_ >= mask_ / 4 * 3)) Grow();
+  if (core::Rarely(size_ >= room_)) Grow();
   std::uint32_t& follower = followers_[last_ % kGuesses];
   if (core::Usually(size_ > 0 && Is(follower, key))) return last_ = follower;
   if (recent_.empty()) return last_ = follower = AddToSlots(key);
@@ -61,6 +61,28 @@ std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
   follower = plausible && Is(recent & mask_, key) ? recent & mask_ : AddToSlots(key);
   recent = SlotTagOf(key.high, mask_) | follower;
   return last_ = follower;
+}
+
+std::uint32_t Numbering::AddAfter(std::uint32_t earlier, const core::Fingerprint& key) {
+  if (core::Rarely(size_ >= room_)) Grow();
+  last_ = followers_[earlier % kGuesses] = AddToSlots(key);
+  if (!recent_.empty()) recent_[FirstSlotOf(key.high, kGuesses - 1)] = SlotTagOf(key.high, mask_) | last_;
+  return last_;
+}
+
+void Numbering::Prefetch(const core::Fingerprint& key) const {
+  if (size_ == 0) return;
+  const std::uint32_t slot = FirstSlotOf(key.high, mask_);
+  __builtin_prefetch(&slots_[slot / kBlock][slot % kBlock]);
+  if (!recent_.empty()) __builtin_prefetch(&recent_[FirstSlotOf(key.high, kGuesses - 1)]);
+}
+
+void Numbering::PrefetchFound(const core::Fingerprint& key) const {
+  const std::uint32_t number = (SlotAt(FirstSlotOf(key.high, mask_)) & mask_) - 1;
+  if (number >= size_) return;
+  __builtin_prefetch(&highs_[number / kBlock][number % kBlock]);
+  __builtin_prefetch(&followers_[number % kGuesses]);
+  if (number >= halved_) __builtin_prefetch(&lows_[number / kBlock][number % kBlock]);
 }
 
 [[gnu::noinline]] std::uint32_t Numbering::AddToSlots(const core::Fingerprint& key) {
@@ -79,7 +101,10 @@ std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
 
 [[gnu::noinline]] void Numbering::Grow() {
   CHECK(mask_ < UINT32_MAX);
-  mask_ = std::max(63U, 2 * mask_ + 1);
+  // A collision costs a mispredicted branch, so a table stays sparse while it fits in a cache.
+  constexpr std::uint32_t kFewestSlots = 256, kMostSparse = 16'384;
+  mask_ = std::max(kFewestSlots, (mask_ + 1) * (mask_ + 1 < kMostSparse ? 4 : 2)) - 1;
+  room_ = mask_ < kMostSparse ? mask_ / 4 : mask_ / 4 * 3;
   slots_.assign(mask_ / kBlock + 1, core::List<std::uint32_t>(mask_ % kBlock + 1));
   followers_.resize(std::min(mask_, kGuesses - 1) + 1);
   if (mask_ >= kGuesses - 1) recent_ = core::List<std::uint32_t>(kGuesses);
@@ -104,9 +129,39 @@ facts::TraceId SpanIndex::IdOf(std::uint32_t trace) const {
   return {key.high ^ Scattered(key.low), key.low};
 }
 
+void SpanIndex::Select(core::NodeId application, const facts::SpanEmitted& f) {
+  std::uint32_t& last = last_emitted_[application];
+  span_ = last = spans_.AddAfter(last, f.content);
+  SetTrace(f.trace);
+}
+
+// `in_run_` is empty between calls.
+[[gnu::flatten]] void SpanIndex::Number(StoredRun& run) {
+  run.words.clear();
+  run.has_repeats = false;
+  in_run_.resize((spans_.size() + run.spans.size()) / 64 + 1);
+  for (StoredRun::Span& span : run.spans) {
+    span.number = spans_.Add(span.fact->content);
+    std::uint64_t& word = in_run_[span.number / 64];
+    const std::uint64_t bit = std::uint64_t{1} << span.number % 64;
+    if (word == 0) run.words.emplace_back().index = span.number / 64;
+    run.has_repeats |= (word & bit) != 0;
+    word |= bit;
+  }
+  for (SpanSet::Word& word : run.words) word.bits = std::exchange(in_run_[word.index], 0);
+  run.selected = &span_;
+}
+
+void SpanIndex::Prefetch(std::span<const facts::SpanCarried> spans) const {
+  if (spans_.size() < kWholeFingerprints) return;  // the tables are still in a cache
+  for (const facts::SpanCarried& span : spans) spans_.Prefetch(span.content);
+  for (const facts::SpanCarried& span : spans) spans_.PrefetchFound(span.content);
+}
+void SpanIndex::Prefetch(const facts::TraceId& trace) const { traces_.Prefetch(KeyOfTrace(trace)); }
+
 // A trace above the bound is possible too, since the distance is taken modulo 2^32.
 void SpanIndex::SetTrace(const facts::TraceId& trace) {
-  Select(trace);
+  trace_ = traces_.AddAfter(trace_, KeyOfTrace(trace));
   const std::uint32_t page = span_ / Column::kPage;
   if (page >= bounds_.size()) bounds_.resize(page + 1, traces_.size() + Column::kPage);
   below_bound_.Set(span_, std::uint64_t{bounds_[page] - trace_} + 1);

@@ -6,11 +6,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <span>
 
 #include "invariants/by_node.h"
 #include "invariants/column.h"
 #include "invariants/span_set.h"
-#include "protocols/core/facts/span_facts.h"
+#include "invariants/stored_run.h"
+#include "protocols/core/facts.h"
 
 namespace invariants {
 
@@ -28,6 +30,12 @@ class Numbering {
   core::Fingerprint KeyOf(std::uint32_t number) const;  // zero for an unknown number
   core::Fingerprint fingerprint() const;
 
+  // Like Add, for a key that is probably new. Add will expect it after the number `earlier`.
+  std::uint32_t AddAfter(std::uint32_t earlier, const core::Fingerprint& key);
+  // These start to load the key's slot, and the key that this slot names.
+  void Prefetch(const core::Fingerprint& key) const;
+  void PrefetchFound(const core::Fingerprint& key) const;
+
  private:
   static constexpr std::uint32_t kBlock = 1 << 13;  // values
 
@@ -43,10 +51,10 @@ class Numbering {
   std::uint32_t size_ = 0;
   std::uint32_t halved_ = 0;  // the keys below this number have lost their low half
   core::List<core::List<std::uint64_t>> highs_, lows_;
-  std::uint32_t mask_ = 0;
+  std::uint32_t mask_ = 0, room_ = 0;            // the table grows when it has `room_` keys
   core::List<core::List<std::uint32_t>> slots_;  // as in core::FingerprintMap, but in the pool, which has huge pages
-  // Slots are scattered in memory, so two small tables guess first. Each hop names the spans of a request in the same
-  // order, and so does each replay of a journal. Only a long run has `recent_`.
+  // Slots are scattered in memory, so two small tables guess first. Each hop names the spans of a request in the order
+  // in which their application emitted them, and so does each replay of a journal. Only a long run has `recent_`.
   std::uint32_t last_ = 0;
   core::List<std::uint32_t> followers_;  // by number: the one that came next
   core::List<std::uint32_t> recent_;     // by hash
@@ -78,6 +86,12 @@ class SpanIndex {
 
   void Select(const core::Fingerprint& content) { span_ = spans_.Add(content); }
   void Select(const facts::TraceId& trace);
+  void Select(core::NodeId application, const facts::SpanEmitted& f);  // the span and its trace
+  void Number(StoredRun& run);
+  // These start to load the slots that Select will read.
+  void Prefetch(std::span<const facts::SpanCarried> spans) const;
+  void Prefetch(const core::Fingerprint& content) const { spans_.Prefetch(content); }
+  void Prefetch(const facts::TraceId& trace) const;
   // These two describe the selected span.
   void SetTrace(const facts::TraceId& trace);
   void CarryTo(core::NodeId node) { carried_[node].Mark(span_); }
@@ -88,6 +102,8 @@ class SpanIndex {
   core::List<std::uint32_t> bounds_;  // by page of spans: a number just above those of its traces
   Column below_bound_;                // by span: its trace, as a distance that needs few bits
   ByNode<SpanSet> carried_;
+  ByNode<std::uint32_t> last_emitted_;
+  core::List<std::uint64_t> in_run_;  // a bit for each span
   std::uint32_t span_ = 0, trace_ = 0;
 };
 

@@ -183,8 +183,7 @@ bool SpanLedger::Enter(core::NodeId node, const facts::CollectorStarted& f) {
 }
 
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanEmitted& f) {
-  spans.index.Select(f.content);
-  spans.index.SetTrace(f.trace);
+  spans.index.Select(node, f);
   return Apply(span(), static_cast<std::uint32_t>(spans.places_[span()]), {Change::kHold, {}, all, node});
 }
 bool SpanLedger::Enter(core::NodeId node, const facts::SpanConfirmed& f) {

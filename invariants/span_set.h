@@ -3,6 +3,7 @@
 
 #include <bit>
 #include <cstdint>
+#include <span>
 
 #include "protocols/core/likely.h"
 #include "protocols/core/list.h"
@@ -24,6 +25,32 @@ struct SpanSet {
   }
   void Remove(std::uint32_t span) {
     if (span / 64 < words.size()) words[span / 64] &= ~BitOf(span);
+  }
+
+  // A few spans, as the words that hold them.
+  struct Word {
+    std::uint32_t index;
+    std::uint64_t bits;
+  };
+  using Words = std::span<const Word>;
+  void MarkAll(Words spans) {
+    for (const auto& [index, bits] : spans) {
+      if (core::Rarely(index >= words.size())) Grow(index + 1);
+      words[index] |= bits;
+    }
+  }
+  [[nodiscard]] bool HasAll(Words spans) const {
+    std::uint64_t missing = 0;
+    for (const auto& [index, bits] : spans) missing |= bits & ~WordAt(index);
+    return missing == 0;
+  }
+  [[nodiscard]] std::uint64_t CountOf(Words spans) const {
+    std::uint64_t count = 0;
+    for (const auto& [index, bits] : spans) {
+      if (const std::uint64_t common = bits & WordAt(index); common != 0)
+        count += static_cast<std::uint64_t>(std::popcount(common));
+    }
+    return count;
   }
 
   void Add(const SpanSet& other) {

@@ -20,6 +20,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -83,6 +84,16 @@ class Watcher {
     panel_.OnAlternative(node, index, f);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) { panel_.OnEngineFact(node, fact); }
+  // Such a panel may also take spans by shortcuts. OnStored takes the SpanStored facts at the front of `announced`, and
+  // returns their number, or 0 if it wants them one by one.
+  static constexpr bool kTakesSpans = kTakesAlternatives && requires { &Panel::OnCarried; };
+  void OnCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) requires kTakesSpans {
+    panel_.OnCarried(node, spans);
+  }
+  template <class Fact>
+  std::size_t OnStored(core::NodeId node, std::span<const Fact> announced) {
+    return panel_.OnStored(node, announced);
+  }
   void OnTime(core::TrueTime now) requires requires(Panel& panel) { panel.OnTime(now); }
   { panel_.OnTime(now); }
 

@@ -384,11 +384,34 @@ class World : public Engine {
   template <class Observer>
   [[gnu::noinline]] void AnnounceAll(std::uint32_t node, std::span<const typename N::Fact> facts, Observer& observer) {
     const bool notable = triggers_.ConcernAny(Triggers::Kind::kFact, now()) || MayRecord(observer);
-    for (const typename N::Fact& fact : facts) {
+    for (std::size_t at = 0; at < facts.size();) {
+      if (const std::size_t taken = AnnounceStored(node, facts.subspan(at), observer); taken > 0) {
+        at += taken;
+        continue;
+      }
       if (notable) [[unlikely]]
-        MatchAndNote(node, fact, observer);
-      Distribute(node, fact, observer);
+        MatchAndNote(node, facts[at], observer);
+      Distribute(node, facts[at++], observer);
     }
+  }
+  template <class Observer>
+  static constexpr bool kTakesSpans = requires {
+    requires Observer::kTakesSpans;
+  };
+  // Announces the SpanStored facts at the front together, if only the observer needs them. Returns their number.
+  template <class Observer>
+  [[gnu::always_inline]] std::size_t AnnounceStored([[maybe_unused]] std::uint32_t node,
+                                                    [[maybe_unused]] std::span<const typename N::Fact> announced,
+                                                    [[maybe_unused]] Observer& observer) {
+    if constexpr (kTakesSpans<Observer> && !kHasOwnStates && core::AlternativeOf<facts::SpanStored, typename N::Fact>) {
+      if (!std::holds_alternative<facts::SpanStored>(announced.front()) || MayRecord(observer)) return 0;
+      const std::size_t type = announced.front().index();
+      if (triggers_.Concern(Triggers::Kind::kFact, type, now())) return 0;
+      const std::size_t taken = observer.OnStored(core::NodeId{node}, announced);
+      announced_[type] += taken;
+      return taken;
+    }
+    return 0;
   }
   template <class Observer>
   static bool MayRecord([[maybe_unused]] const Observer& observer) {
@@ -752,6 +775,22 @@ class World : public Engine {
   }
 
   template <class Observer>
+  void TellManifest(core::NodeId to, const typename N::Message& message, Observer& observer) {
+    N::Manifest(message, [&]<class F>(const F& fact) {
+      if constexpr (kTakesSpans<Observer> && std::is_same_v<F, facts::SpanCarried>) {
+        manifest_.push_back(fact);
+      } else {
+        observer.OnEngineFact(to, fact);
+      }
+    });
+    if constexpr (kTakesSpans<Observer>) {
+      if (manifest_.empty()) return;
+      observer.OnCarried(to, manifest_);
+      manifest_.clear();
+    }
+  }
+
+  template <class Observer>
   [[gnu::always_inline]] bool Deliver(const Event& event, Observer& observer) {
     auto& messages = transport_.messages;
     const std::uint32_t to = event.to;
@@ -772,7 +811,7 @@ class World : public Engine {
       observer.OnMessage(from, core::NodeId{to}, packet.message);
     }
     if constexpr (Observer::kWantsManifests && requires { N::kHasManifest; }) {
-      N::Manifest(packet.message, [&](const facts::Engine& fact) { observer.OnEngineFact(core::NodeId{to}, fact); });
+      TellManifest(core::NodeId{to}, packet.message, observer);
     }
     if (triggers_.Concern(Triggers::Kind::kMessage, type, now())) [[unlikely]]
       Match({Triggers::Kind::kMessage, static_cast<std::uint32_t>(type), packet.from, to});
@@ -1013,8 +1052,9 @@ class World : public Engine {
   std::vector<Timers<typename N::Timer>> timers_;
   Transport<N> transport_;
   std::array<std::uint64_t, std::variant_size_v<typename N::Fact>> announced_{};
-  core::Effects<N> effects_;  // empty between steps
-  Event popped_{};            // a member, so that it survives a crash
+  core::Effects<N> effects_;                 // empty between steps
+  core::List<facts::SpanCarried> manifest_;  // likewise
+  Event popped_{};                           // a member, so that it survives a crash
   [[no_unique_address]] internal::Forks<std::copyable<N>> forks_;
 };
 

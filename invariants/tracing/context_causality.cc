@@ -71,6 +71,10 @@ struct ContextCausality {
     if (span->parent == f.parent) return Ruling::Fine();
     return Ruling::Broken(node, " stored a span whose parent differs from the one it was started with");
   }
+  [[nodiscard]] std::optional<std::uint32_t> TakeWhole(core::NodeId /*node*/, const StoredRun& run,
+                                                       const LogViews& /*logs*/) const {
+    return stored.HasAll(run.words) ? std::optional<std::uint32_t>(0) : std::nullopt;
+  }
   // A service ignores calls while it shuts down.
   Ruling On(core::NodeId node, const facts::Crashed& /*fact*/) {
     Shelve(node);

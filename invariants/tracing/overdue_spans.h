@@ -40,6 +40,9 @@ struct OverdueSpans {
   void Stored(core::NodeId node, std::uint32_t span) {
     if (due.Has(span)) replicas[node] = {replicas[node].stored + 1};
   }
+  void StoredAll(core::NodeId node, SpanSet::Words spans) {
+    if (const std::uint64_t count = due.CountOf(spans); count > 0) replicas[node] = {replicas[node].stored + count};
+  }
   void Emptied(core::NodeId node) { replicas[node].stored = 0; }
 
   // Does nothing before `next_look`.

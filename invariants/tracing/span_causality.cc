@@ -29,6 +29,12 @@ struct SpanCausality {
     stored[node].Mark(logs.ledger().span());
     return Ruling::Fine();
   }
+  std::optional<std::uint32_t> TakeWhole(core::NodeId node, const StoredRun& run, const LogViews& logs) {
+    const core::List<SpanSet>& carried = logs.ledger().index().carried();
+    if (core::Number(node) >= carried.size() || !carried[core::Number(node)].HasAll(run.words)) return std::nullopt;
+    stored[node].MarkAll(run.words);
+    return run.size();
+  }
   Ruling On(core::NodeId node, const facts::SpanAcknowledged&, const LogViews& logs) {
     if (!stored[node].Has(logs.ledger().span())) {
       return Ruling::Broken(core::Text(node) + " acknowledged a span that is not in its store");

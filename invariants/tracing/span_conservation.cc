@@ -3,8 +3,8 @@
 //
 // After each change the application announces how many spans it holds, and the invariant compares that with its own
 // count. A span that vanishes silently is detected at the next change.
+#include "invariants/by_node.h"
 #include "invariants/invariant.h"
-#include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 
 namespace invariants::span_conservation {
@@ -18,7 +18,7 @@ struct Account {
 };
 
 struct SpanConservation {
-  core::Map<core::NodeId, Account> accounts;  // by application
+  ByNode<Account> accounts;  // by application
 
   Ruling On(core::NodeId node, const facts::SpanEmitted&) {
     ++accounts[node].emitted;
@@ -34,7 +34,7 @@ struct SpanConservation {
   }
   // A crash loses the spans that the application held. That is a loss, but not an accounting error.
   Ruling On(core::NodeId node, const facts::Crashed&) {
-    accounts.erase(node);
+    accounts[node] = {};
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::ExporterLevel& f) {

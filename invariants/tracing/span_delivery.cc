@@ -72,6 +72,10 @@ struct SpanDelivery {
   Ruling On(core::NodeId node, const facts::SpanStored& /*f*/, const LogViews& logs) {
     return Mark(stores[logs.StoreOf(node)], logs);
   }
+  std::optional<std::uint32_t> TakeWhole(core::NodeId node, const StoredRun& run, const LogViews& logs) {
+    stores[logs.StoreOf(node)].MarkAll(run.words);
+    return 0;
+  }
   Ruling On(core::NodeId node, const facts::StoreEmptied& /*f*/) {
     stores[node] = {};
     return Ruling::Noted();

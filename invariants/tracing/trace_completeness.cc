@@ -126,6 +126,15 @@ struct TraceCompleteness {
     overdue.Stored(node, span);
     return Ruling::Fine();
   }
+  // Another node has stored these spans before, and this one lacks them.
+  std::optional<std::uint32_t> TakeWhole(core::NodeId node, const StoredRun& run, const LogViews& logs) {
+    SpanSet& store = stores[logs.StoreOf(node)];
+    if (run.has_repeats || !copies.seen.HasAll(run.words) || store.CountOf(run.words) > 0) return std::nullopt;
+    stored[node] += run.size();
+    store.MarkAll(run.words);
+    overdue.StoredAll(node, run.words);
+    return run.size();
+  }
   Ruling On(core::NodeId node, const facts::StoreEmptied&) {
     copies.Emptied(node, stores[node]);
     overdue.Emptied(node);

@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <type_traits>
 #include <variant>
@@ -50,6 +51,9 @@ class SpanTally {
   void On(core::NodeId node, const facts::SpanDropped& f, const Logs&);
   void On(core::NodeId, const facts::SpanAcknowledged&, const Logs& logs);
   void On(core::NodeId node, const facts::SpanStored&, const Logs& logs);
+  void OnStored(core::NodeId node, const invariants::StoredRun& run, const Logs& logs) {
+    stored_[logs.StoreOf(node)].MarkAll(run.words);
+  }
   void On(core::NodeId node, const facts::StoreEmptied&, const Logs&);
   void On(core::NodeId node, const facts::Crashed&, const Logs& logs);
   void On(core::NodeId node, const facts::InCore&, const Logs& logs);
@@ -115,6 +119,15 @@ class Tally : public Panel {
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
     Panel::OnEngineFact(node, fact);
     core::Visit([&](const auto& f) { Note(node, f); }, fact);
+  }
+  // Shortcuts for the two most frequent facts; see sim::Watcher.
+  void OnCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) { Panel::TellCarried(node, spans); }
+  template <class Fact>
+  std::size_t OnStored(core::NodeId node, std::span<const Fact> announced) {
+    const invariants::StoredRun* const run = Panel::TellStored(node, announced);
+    if (run == nullptr) return 0;
+    tally_.OnStored(node, *run, this->logs());
+    return run->size();
   }
   sim::SpanCounts Counts() const { return tally_.Counts(); }
   const SpanTally& tally() const { return tally_; }
