@@ -35,11 +35,14 @@ inline facts::WireContext ReadContext(std::string_view traceparent, std::string_
   if (traceparent.size() != kEnd || !traceparent.starts_with("00-")) return {};
   if (traceparent[kParent - 1] != '-' || traceparent[kFlags - 1] != '-') return {};
   unsigned all_digits = 0;
-  const auto word_at = [&](std::size_t begin) {
+  const auto word_at = [&](std::size_t begin) __attribute__((always_inline)) {
     std::uint64_t word = 0;
-    for (const char c : traceparent.substr(begin, kWord)) {
-      all_digits |= kDigits[static_cast<std::uint8_t>(c)];
-      word = word << 4 | kDigits[static_cast<std::uint8_t>(c)];
+    const std::size_t end = std::min(begin + kWord, std::size_t{kEnd});
+#pragma GCC unroll 16
+    for (std::size_t at = begin; at < end; ++at) {
+      const std::uint8_t digit = kDigits[static_cast<std::uint8_t>(traceparent[at])];
+      all_digits |= digit;
+      word = word << 4 | digit;
     }
     return word;
   };

@@ -82,8 +82,9 @@ class ServiceAccount {
     const collector::CallTree tree = moment.step.cause == Step::Cause::kCall
                                          ? collector::CallTree{call.key, call.depth, call.has_error}
                                          : collector::CallTree::OfRequest(f.origin.request, *config_);
-    moment.Tell(facts::CallServed{f.span, received});
     const core::Fingerprint key = core::FingerprintOf(f.span);
+    spans_->Prefetch(key);
+    moment.Tell(facts::CallServed{f.span, received});
     const int reports = (config_->early_reports ? 2 : 1) + (config_->shared_ids && f.parent != 0 ? 1 : 0);
     *spans_->TryEmplace(key).first = {.trace = f.trace,
                                       .parent = f.parent,

@@ -9,6 +9,7 @@
 #include <bit>
 #include <cstdint>
 #include <cstring>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -66,23 +67,17 @@ class StoredSpans {
   }
 
   void Decode(const tracing::Batch& batch, const Moment& moment) {
-    const std::vector<PlacedSpan>& found = DecodedExport::OfThread().Read(batch);
-    if (found.size() != batch.spans().size()) {
-      const tracing::SpanSummary last = batch.spans().empty() ? tracing::SpanSummary{} : batch.spans().back();
-      return moment.Tell(facts::SpanDecoded{last.content,
-                                            0,
-                                            {},
-                                            "export's number of readable spans",
-                                            std::to_string(batch.spans().size()),
-                                            std::to_string(found.size())});
-    }
-    summaries_.clear();
-    same_envelope_ = {};
-    for (std::size_t i = 0; i < found.size(); ++i) {
+    if (const std::size_t count = decoded_.Cut(batch); count != batch.spans().size())
+      return TellUnreadable(batch, count, moment);
+    for (const tracing::SpanSummary& span : batch.spans()) meant_->Prefetch(core::FingerprintOf(span.id.value));
+    for (std::size_t i = 0; i < batch.spans().size(); ++i) {
       const tracing::SpanSummary& counted = batch.spans()[i];
+      const std::optional<PlacedSpan> found = decoded_.SpanAt(i);
+      if (!found) return TellUnreadable(batch, i, moment);
+      DecodedExport::Envelope& envelope = decoded_.EnvelopeAt(i);
       comparison_.field = {};
-      if (!CompareWithMeant(counted, found[i])) CompareFingerprints(counted, found[i], i);
-      const otlp::Span& span = *found[i].span;
+      if (!CompareWithMeant(counted, *found, envelope)) CompareFingerprints(counted, *found, envelope);
+      const otlp::Span& span = *found->span;
       const facts::WireContext context{{WordOf(span.trace_id(), 0), WordOf(span.trace_id(), 1)},
                                        WordOf(span.parent_span_id(), 0),
                                        0,
@@ -92,8 +87,19 @@ class StoredSpans {
     }
   }
 
+  static void TellUnreadable(const tracing::Batch& batch, std::size_t readable, const Moment& moment) {
+    const tracing::SpanSummary last = batch.spans().empty() ? tracing::SpanSummary{} : batch.spans().back();
+    moment.Tell(facts::SpanDecoded{last.content,
+                                   0,
+                                   {},
+                                   "export's number of readable spans",
+                                   std::to_string(batch.spans().size()),
+                                   std::to_string(readable)});
+  }
+
   // False if no service remembers the span.
-  bool CompareWithMeant(const tracing::SpanSummary& counted, const PlacedSpan& found) {
+  bool CompareWithMeant(const tracing::SpanSummary& counted, const PlacedSpan& found,
+                        DecodedExport::Envelope& envelope) {
     const MeantSpan* const meant = meant_->Find(core::FingerprintOf(counted.id.value));
     if (meant == nullptr) return false;
     bool is_known = false;
@@ -104,10 +110,11 @@ class StoredSpans {
       is_known = true;
       comparison_.OfSpans(Build(counted.id.value, *meant, report), *found.span);
     }
-    const otlp::ResourceSpans& envelope = services_[meant->service].envelope;
-    if (is_known && std::exchange(same_envelope_, {&envelope, found.scope}) != std::pair(&envelope, found.scope))
-      comparison_.OfEnvelopes({&envelope, &envelope.scope_spans(0), nullptr}, found);
-    return is_known;
+    const otlp::ResourceSpans& own = services_[meant->service].envelope;
+    if (!is_known || envelope.equals == &own) return is_known;
+    comparison_.OfEnvelopes({&own, &own.scope_spans(0), nullptr}, found);
+    if (comparison_.field.empty()) envelope.equals = &own;
+    return true;
   }
 
   const otlp::Span& Build(std::uint64_t id, const MeantSpan& meant, std::uint32_t report) {
@@ -126,18 +133,21 @@ class StoredSpans {
     return built_;
   }
 
-  void CompareFingerprints(const tracing::SpanSummary& counted, const PlacedSpan& found, std::size_t place) {
-    if (summaries_.empty()) summaries_ = tracing::Summarise(DecodedExport::OfThread().request());
-    if (summaries_[place].content == counted.content) return;
+  void CompareFingerprints(const tracing::SpanSummary& counted, const PlacedSpan& found,
+                           const DecodedExport::Envelope& envelope) {
+    const core::Fingerprint content = tracing::ContentOf(*found.span, envelope.surroundings);
+    if (content == counted.content) return;
     for (const auto& [at, batch] : traffic_->recorded) {
       const auto same = std::ranges::find(batch.spans(), counted.content, &tracing::SpanSummary::content);
       if (same == batch.spans().end()) continue;
       DecodedExport original;
-      const PlacedSpan meant = original.Read(batch).at(static_cast<std::size_t>(same - batch.spans().begin()));
-      comparison_.OfSpans(*meant.span, *found.span);
-      comparison_.OfEnvelopes(meant, found);
+      original.Cut(batch);
+      const std::optional<PlacedSpan> meant = original.SpanAt(static_cast<std::size_t>(same - batch.spans().begin()));
+      if (!meant) continue;
+      comparison_.OfSpans(*meant->span, *found.span);
+      comparison_.OfEnvelopes(*meant, found);
     }
-    comparison_.Compare("fingerprint", core::ToHex(counted.content), core::ToHex(summaries_[place].content));
+    comparison_.Compare("fingerprint", core::ToHex(counted.content), core::ToHex(content));
   }
 
   const collector::Traffic* traffic_;
@@ -146,9 +156,7 @@ class StoredSpans {
   core::FingerprintMap<core::None> recorded_;
   invariants::RecentMap<core::None> judged_;  // so that a retry is not decoded again
 
-  // Of the current export.
-  std::vector<tracing::SpanSummary> summaries_;
-  std::pair<const otlp::ResourceSpans*, const otlp::ScopeSpans*> same_envelope_;  // the last pair that was compared
+  DecodedExport decoded_;
   otlp::Span built_;
   SpanComparison comparison_;
 };

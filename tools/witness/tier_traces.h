@@ -27,10 +27,10 @@ class TierTraces {
 
   void Receive(const tracing::Batch& batch) {
     constexpr std::uint64_t kMostFraming = 15;  // the tags and lengths of a resource, a scope and a span
-    const std::vector<PlacedSpan>* const decoded =
-        oracle_.reads_content() ? &DecodedExport::OfThread().Read(batch) : nullptr;
+    const std::size_t readable = oracle_.reads_content() ? decoded_.Cut(batch) : 0;
     const core::List<tracing::SpanRef> located =
         oracle_.reads_sizes() ? tracing::Split(batch) : core::List<tracing::SpanRef>();
+    for (const tracing::SpanSummary& span : batch.spans()) spans_.Prefetch(span.content);
     for (std::size_t i = 0; i < batch.spans().size(); ++i) {
       const tracing::SpanSummary& summary = batch.spans()[i];
       Gathered& span = spans_.TryEmplace(summary.content).first->read;
@@ -38,7 +38,7 @@ class TierTraces {
               .end = summary.end_nanos,
               .has_root = summary.parent.value == 0,
               .is_unknown = summary.start_nanos == 0 || std::max(summary.start_nanos, summary.end_nanos) > INT64_MAX};
-      if (decoded != nullptr && i < decoded->size()) oracle_.ReadContent((*decoded)[i], span);
+      if (const auto decoded = i < readable ? decoded_.SpanAt(i) : std::nullopt) oracle_.ReadContent(*decoded, span);
       if (located.empty()) continue;
       span.bytes = located[i].encoded_size();
       span.envelope_bytes = located[i].envelope_size() + kMostFraming;
@@ -104,6 +104,7 @@ class TierTraces {
 
   PolicyOracle oracle_;
   bool assembles_;
+  DecodedExport decoded_;
   invariants::RecentMap<Span> spans_;
   invariants::RecentMap<Trace, 2 * invariants::kRecentKeys> traces_;  // a late span comes long after its trace began
   std::set<facts::TraceId> decided_too_early_;

@@ -113,13 +113,12 @@ class Witnessed : public Panel {
     step_.context = &context;
     step_.injected = injected;
     for (const auto& fact : effects.announced) {
-      std::optional<Step::Claim> claim;
       core::Visit(
           [&]<class F>(const F& f) {
-            if constexpr (core::AlternativeOf<const F*, Step::Claim>) claim.emplace(&f);
+            if constexpr (core::AlternativeOf<const F*, Step::Claim>) core::internal::EmplaceBack(step_.claims, &f);
+            if constexpr (requires { this->logs().Prefetch(f); }) this->logs().Prefetch(f);  // while the witness works
           },
           fact);
-      if (claim) step_.claims.push_back(*claim);
     }
     for (const auto* list : {&effects.sent_unsynced, &effects.sent}) {
       for (const auto& sent : *list) {
@@ -130,7 +129,11 @@ class Witnessed : public Panel {
       }
     }
     for (const auto& record : effects.written) CollectRecord(record);
-    for (const auto& change : effects.timers) step_.timers.push_back({NumberOf(change.timer), change.after});
+    for (const auto& change : effects.timers) {  // field by field: a copy of the whole would wait for the node's stores
+      Step::TimerChange& seen = step_.timers.emplace_back();
+      seen.timer = NumberOf(change.timer);
+      if (change.after) seen.after = core::Between{change.after->min, change.after->max};
+    }
     witness_->Judge(step_, *this);
   }
 
