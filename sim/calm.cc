@@ -23,10 +23,14 @@ bool DeliversOnceInOrder(const Plan& plan) {
 }  // namespace
 
 bool MayHaveQueuesLeft(const Physics& physics) {
-  for (std::size_t kind = 0; kind < FaultKinds().size(); ++kind) {
-    if (physics.effects[kind] > 0 && FaultKinds()[kind]->traits.leaves_queues) return true;
-  }
-  return false;
+  static const std::vector<std::size_t> kLeaving = [] {
+    std::vector<std::size_t> kinds;
+    for (std::size_t kind = 0; kind < FaultKinds().size(); ++kind) {
+      if (FaultKinds()[kind]->traits.leaves_queues) kinds.push_back(kind);
+    }
+    return kinds;
+  }();
+  return std::ranges::any_of(kLeaving, [&](std::size_t kind) { return physics.effects[kind] > 0; });
 }
 
 bool HasPatientClients(const Plan& plan) { return !plan.workload.sticky && HasTimeForRequests(plan); }

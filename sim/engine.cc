@@ -332,16 +332,15 @@ void Engine::LookWhoCanServe() {
 // Empty once the storm is over: the `progress` monitor takes over then.
 std::vector<std::uint32_t> Engine::UndisturbedMembers() const {
   if (settling_ || physics_.network.endpoints() > kMostEndpoints) return {};
-  const core::List<std::uint8_t> is_victim = Victims();
   std::vector<std::uint32_t> whole;
   whole.reserve(physics_.members);
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     const Process& process = physics_.processes[node];
     const bool held_up = process.stands() && (process.pauses > 0 || process.slow());
     const bool application = node >= physics_.members;
-    if (application && (held_up || is_victim[node] != 0)) return {};  // it may be the cause of its own wait
-    if (physics_.roles.missing[node] != core::Index{}) continue;      // it may not be able to vote yet
-    if (!application && process.stands() && !held_up && is_victim[node] == 0) whole.push_back(node);
+    if (application && (held_up || is_victim_[node] != 0)) return {};  // it may be the cause of its own wait
+    if (physics_.roles.missing[node] != core::Index{}) continue;       // it may not be able to vote yet
+    if (!application && process.stands() && !held_up && is_victim_[node] == 0) whole.push_back(node);
   }
   return whole;
 }
@@ -375,15 +374,17 @@ std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> who
 }
 
 // Only open faults count. Faults that only cut links do not, since links are checked directly; nor do harmless orders.
-core::List<std::uint8_t> Engine::Victims() const {
-  core::List<std::uint8_t> is_victim(physics_.network.endpoints());
+void Engine::NoteVictims() {
+  std::ranges::fill(is_victim_, 0);
+  has_fault_without_victim_ = false;
   const std::vector<const FaultKind*>& kinds = FaultKinds();
   for (const std::uint32_t place : open_) {
     const FaultKind& kind = *kinds[windows_[place].kind];
+    const core::List<core::NodeId>& victims = windows_[place].window.nodes;
+    has_fault_without_victim_ |= kind.order || victims.empty();
     if (kind.cuts_links || kind.order) continue;
-    for (const core::NodeId victim : windows_[place].window.nodes) is_victim[core::Number(victim)] = 1;
+    for (const core::NodeId victim : victims) is_victim_[core::Number(victim)] = 1;
   }
-  return is_victim;
 }
 
 void Engine::ScheduleStorm(const NodeControl& control) {
@@ -513,6 +514,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   clients_.NoteFaultChange();
   EndCalm(control);
   open_.push_back(event.slot);
+  NoteVictims();
   Disturb();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
@@ -548,6 +550,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   if (!leader || std::find(victims.begin(), victims.end(), core::NodeId{*leader}) != victims.end()) return false;
   ReadOwnStates(control);
   MoveFault(*plan_, active, physics_, chooser_);
+  NoteVictims();
   LookWhoCanServe();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
@@ -562,6 +565,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   if (active.moves) return Move(event, control);
   if (!active.begun || active.next_tick != physics_.now) return false;
   TickFault(active, physics_, chooser_);
+  NoteVictims();
   changed_at_ = physics_.now;
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   RecordFault(Entry::Kind::kFaultContinues, active, control);
@@ -588,6 +592,7 @@ void Engine::Close(std::uint32_t window, NodeControl& control) {
   ActiveFault& active = windows_[window];
   EndWindow(active);
   std::erase(open_, window);
+  NoteVictims();
   CalmDown();
   RecordFault(Entry::Kind::kFaultEnds, active, control);
   CarryOutOrders(control);
@@ -706,6 +711,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
     --disturbances_;
   }
   open_.clear();
+  NoteVictims();
   CarryOutOrders(control);
   disturbed_.NoteLinks(physics_.network, physics_.now);
   NoteDisturbances();

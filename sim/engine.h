@@ -396,11 +396,10 @@ class Engine {
   [[nodiscard]] bool IsDisabled() const;
   [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
   [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
-  [[nodiscard]] bool HasFaultWithoutVictim() const;
   // Call it whenever a fault has acted, or a node has gone down or come up. `cause`: that fault, if any.
   void NoteDisturbances(const ActiveFault* cause = nullptr);
-  // By endpoint: whether it is the victim of a fault.
-  core::List<std::uint8_t> Victims() const;
+  // Call it whenever a window has opened, acted or closed.
+  void NoteVictims();
   // Undoes the fault, and notes how long its effects may last.
   void EndWindow(ActiveFault& active);
   std::uint64_t MostPending() const;
@@ -458,6 +457,9 @@ class Engine {
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
   std::vector<std::uint32_t> open_;  // indices in windows_
+  core::List<std::uint8_t> is_victim_ =
+      core::List<std::uint8_t>(physics_.network.endpoints());  // of those; by endpoint
+  bool has_fault_without_victim_ = false;
   Handovers handovers_;
   std::optional<std::uint32_t> absence_;  // the window that a later link ends
   std::uint32_t disturbances_ = 0;

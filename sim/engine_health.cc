@@ -45,10 +45,9 @@ facts::Health Engine::HealthOfMembers() const {
 
 void Engine::NoteDisturbances(const ActiveFault* cause) {
   if (cause != nullptr && FaultKinds()[cause->kind]->cuts_links) disturbed_.NoteLinks(physics_.network, physics_.now);
-  const bool affects_all = HasFaultWithoutVictim() || MayHaveQueuesLeft(physics_);
-  const core::List<std::uint8_t> is_victim = Victims();
-  for (std::uint32_t endpoint = 0; endpoint < is_victim.size(); ++endpoint) {
-    bool is_disturbed = affects_all || is_victim[endpoint] != 0;
+  const bool affects_all = has_fault_without_victim_ || MayHaveQueuesLeft(physics_);
+  for (std::uint32_t endpoint = 0; endpoint < is_victim_.size(); ++endpoint) {
+    bool is_disturbed = affects_all || is_victim_[endpoint] != 0;
     if (endpoint < node_count()) {
       const Process& process = physics_.processes[endpoint];
       is_disturbed |= !process.stands() || process.pauses > 0 || process.slow();
@@ -94,33 +93,25 @@ bool Engine::IsDisabled() const {
   return !is_reached || !has_majority;
 }
 
-bool Engine::HasFaultWithoutVictim() const {
-  return std::ranges::any_of(open_, [this](std::uint32_t place) {
-    return FaultKinds()[windows_[place].kind]->order || windows_[place].window.nodes.empty();
-  });
-}
-
 // Empty after the storm, since the damage outside the core then remains without an open fault.
 core::List<core::NodeId> Engine::UndisturbedEndpoints() const {
-  if (settling_ || HasFaultWithoutVictim() || MayHaveQueuesLeft(physics_)) return {};
+  if (settling_ || has_fault_without_victim_ || MayHaveQueuesLeft(physics_)) return {};
   if (std::ranges::any_of(windows_, MayHaveSentLateCopies)) return {};
-  const core::List<std::uint8_t> is_victim = Victims();
   core::List<core::NodeId> undisturbed;
-  for (std::uint32_t endpoint = 0; endpoint < is_victim.size(); ++endpoint) {
+  for (std::uint32_t endpoint = 0; endpoint < is_victim_.size(); ++endpoint) {
     const bool runs = endpoint >= node_count() || physics_.processes[endpoint].attentive();
     const bool is_intact = endpoint >= physics_.members || physics_.Intact(endpoint);
-    if (runs && is_intact && is_victim[endpoint] == 0) undisturbed.push_back(core::NodeId{endpoint});
+    if (runs && is_intact && is_victim_[endpoint] == 0) undisturbed.push_back(core::NodeId{endpoint});
   }
   return undisturbed;
 }
 
 std::vector<std::uint32_t> Engine::HealthyMembers() const {
   if (settling_) return core_;
-  if (HasFaultWithoutVictim() || !physics_.HasSoundQuorum()) return {};
-  const core::List<std::uint8_t> is_victim = Victims();
+  if (has_fault_without_victim_ || !physics_.HasSoundQuorum()) return {};
   std::vector<std::uint32_t> healthy;
   for (std::uint32_t node = 0; node < physics_.members; ++node) {
-    if (physics_.processes[node].attentive() && is_victim[node] == 0 && physics_.Intact(node)) healthy.push_back(node);
+    if (physics_.processes[node].attentive() && is_victim_[node] == 0 && physics_.Intact(node)) healthy.push_back(node);
   }
   if (open_.empty() && healthy.size() == physics_.members) return healthy;
   if (physics_.network.endpoints() > kMostEndpoints) return {};

@@ -323,10 +323,9 @@ absl::Status CheckFault(const FaultPlan& plan, std::uint32_t members, const std:
 
 namespace {
 
-ActiveFault Waiting(FaultWindow window, std::uint32_t place = 0) {
-  ActiveFault active;
-  active.place = place;
-  active.kind = static_cast<std::uint32_t>(FindFaultKind(window.kind));
+ActiveFault& AddWaiting(FaultWindow window, int kind, std::vector<ActiveFault>& windows) {
+  ActiveFault& active = windows.emplace_back();
+  active.kind = static_cast<std::uint32_t>(kind);
   active.awaited = window.when.has_value();
   active.window = std::move(window);
   return active;
@@ -399,22 +398,25 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
   if (plan.windows) {
     for (const FaultWindow& window : *plan.windows) {
       if (!window.when && window.begin >= plan.storm) continue;  // no fault begins during settle
-      ActiveFault& added = windows.emplace_back(Waiting(window));
+      ActiveFault& added = AddWaiting(window, FindFaultKind(window.kind), windows);
       if (!window.when) added.window.end = std::min(window.end, plan.storm);
     }
     return windows;
   }
+  constexpr std::size_t kUsualWindows = 8;  // of one fault
+  windows.reserve(kUsualWindows * plan.faults.size());
   const std::vector<Period> quiet = DrawQuiet(plan, kNoFault, chooser);
   for (std::uint32_t place = 0; place < plan.faults.size(); ++place) {
     const FaultPlan& what = plan.faults[place];
     const std::uint32_t number = NumberOf(what, numbers);
+    const int kind = FindFaultKind(what.kind);
     LengthDraw draw(number, FaultScope::Act::kSchedule, chooser);
     core::Duration begin = what.at ? *what.at : what.every ? plan.warm_up + draw(*what.every) : core::Duration{};
     for (std::uint32_t ordinal = 0; begin < plan.storm; ++ordinal) {
       const core::Duration length = draw(what.lasts), end = std::min(begin + length, plan.storm);
       const core::Duration until = what.every ? EndBeforeQuiet(begin, end, quiet) : end;
       if (until > begin || until == end) {
-        windows.push_back(Waiting({what.kind, number, ordinal, begin, until, {}, what.params, what.when}, place));
+        AddWaiting({what.kind, number, ordinal, begin, until, {}, what.params, what.when}, kind, windows).place = place;
         windows.back().wanted = length;
         if (what.when && what.every) windows.back().window.when->since = std::max(begin, what.when->since);
         if (FollowsLeader(what.targets)) windows.back().window.targets = what.targets;

@@ -58,6 +58,7 @@ std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, c
 
 std::vector<FaultWindow> ReportWindows(const std::vector<ActiveFault>& windows, core::Duration now) {
   std::vector<FaultWindow> reports;
+  reports.reserve(windows.size());
   for (const ActiveFault& active : windows) {
     if (!active.HasCome(core::TrueTime{now})) continue;
     FaultWindow& report = reports.emplace_back(active.window);

@@ -461,14 +461,18 @@ void Network::StopLosing() {
 
 void Network::Cut(std::uint32_t from, std::uint32_t to, std::uint32_t fault) {
   Damage& damage = DamageOf(from, to);
-  ++damage.cuts;
+  is_cut_.resize(damage_.size());
+  is_cut_[LinkIndex(from, to)] = true;
+  if (damage.cuts++ == 0) ++cut_links_;
   damage.cut_by = static_cast<std::uint16_t>(fault);
 }
 
 void Network::Mend(std::uint32_t from, std::uint32_t to) {
   Damage& damage = DamageOf(from, to);
   CHECK(damage.cuts > 0);
-  --damage.cuts;
+  if (--damage.cuts > 0) return;
+  is_cut_[LinkIndex(from, to)] = false;
+  --cut_links_;
 }
 
 Network::Transit& Network::TransitOf(std::uint32_t from, std::uint32_t to) {

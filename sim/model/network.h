@@ -277,7 +277,7 @@ class Network {
   std::uint32_t endpoints() const { return endpoints_; }
   std::uint32_t members() const { return members_; }
   bool IsCut(std::uint32_t from, std::uint32_t to) const {
-    return !damage_.empty() && core::Rarely(damage_[LinkIndex(from, to)].cuts > 0);
+    return cut_links_ > 0 && core::Rarely(is_cut_[LinkIndex(from, to)]);
   }
   // Whether the link between them is uncut in both directions.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
@@ -414,10 +414,12 @@ class Network {
   std::vector<std::vector<LinkState>> states_;  // by from, then to; empty where nothing was sent
   std::vector<std::uint32_t> packets_;          // sent so far, by link or by sender: names the decisions
   std::vector<Damage> damage_;                  // by from, then to; empty until the first cut
-  std::vector<Transit> transits_;               // likewise
-  std::vector<core::TrueTime> last_arrival_;    // likewise, only if some link is fifo
-  std::vector<Interference> interferences_;     // by number; those removed have no edit
-  std::vector<std::uint32_t> active_;           // numbers, in the order in which they were added
+  std::vector<bool> is_cut_;                    // likewise; unlike `damage_`, it fits in a cache
+  std::size_t cut_links_ = 0;
+  std::vector<Transit> transits_;             // likewise
+  std::vector<core::TrueTime> last_arrival_;  // likewise, only if some link is fifo
+  std::vector<Interference> interferences_;   // by number; those removed have no edit
+  std::vector<std::uint32_t> active_;         // numbers, in the order in which they were added
   std::span<const std::string_view> message_names_;
   std::uint32_t carried_ = 0;
   std::optional<core::Duration> timeout_of_next_;

@@ -162,6 +162,9 @@ void WheelQueue::TakeAll(std::uint32_t list) {
 void WheelQueue::DealOut(std::uint32_t list) {
   for (; list != kNone; list = FreeBlock(list)) {
     const std::uint32_t count = counts_[list];
+    if (const std::uint32_t next = next_[list]; next != kNone) {
+      for (std::size_t i = 0; i < kBlockSize; i += 2) __builtin_prefetch(&blocks_[next].events[i]);
+    }
     for (std::uint32_t i = 0; i < count; ++i) {
       const Event event = blocks_[list].events[i];  // placing it may move all blocks
       if (Tick(event) == now_) {

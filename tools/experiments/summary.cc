@@ -40,6 +40,21 @@ void Add(const sim::MessageCounts& from, sim::MessageCounts& to) {
   to.held_back += from.held_back;
 }
 
+// Finds the totals of a run's names, which mostly come in the map's own order.
+template <class Total>
+class Cursor {
+ public:
+  explicit Cursor(std::map<std::string, Total>& totals) : totals_(totals), next_(totals.begin()) {}
+  Total& operator[](const std::string& name) {
+    if (next_ == totals_.end() || next_->first != name) next_ = totals_.try_emplace(name).first;
+    return (next_++)->second;
+  }
+
+ private:
+  std::map<std::string, Total>& totals_;
+  typename std::map<std::string, Total>::iterator next_;
+};
+
 template <class Names>
 std::size_t PlaceOf(std::string_view name, const Names& names) {
   return static_cast<std::size_t>(std::find(names.begin(), names.end(), name) - names.begin());
@@ -60,17 +75,20 @@ void Summary::Add(const sim::Report& report) {
   if (!report.excused.empty()) ++excused;
   halted += report.halted;
   tools::Add(report.messages, messages);
-  for (const sim::MonitorReport& monitor : report.monitors) tools::Add(monitor, report, monitors[monitor.name]);
+  Cursor of_monitor(monitors);
+  for (const sim::MonitorReport& monitor : report.monitors) tools::Add(monitor, report, of_monitor[monitor.name]);
+  Cursor of_fault(faults);
   for (const sim::FaultReport& fault : report.faults) {
-    FaultTotal& total = faults[fault.kind];
+    FaultTotal& total = of_fault[fault.kind];
     total.windows += fault.windows;
     total.effects += fault.effects;
     total.spared += fault.spared;
     total.least_effects = std::min(total.least_effects, fault.effects);
   }
   for (const auto& [name, times] : report.announced) {
-    announced[name].times += times;
-    announced[name].runs += times > 0;
+    FactTotal& total = announced[name];
+    total.times += times;
+    total.runs += times > 0;
   }
   for (const sim::CoverageCell& cell : report.coverage) {
     cells[cell.kind][{cell.role, cell.phase}] += cell.victims;
