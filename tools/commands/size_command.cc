@@ -156,8 +156,13 @@ int SizeCommand(const SweepOptions& options) {
   CatchInterrupts();
   Progress progress(options.output.progress);
   sizing::Trials trials(subject.scenario, subject.options);
+  const auto decided = [&](const sizing::Requirement& requirement) {
+    if (options.output.quiet || options.output.json) return;
+    progress.Clear();
+    std::fprintf(stderr, "decided: %s\n", VerdictText(subject, requirement).c_str());
+  };
   const sizing::Answers answers =
-      Ask(trials, options.questionnaire, [&](const std::string& line) { progress.Show(line); });
+      Ask(trials, options.questionnaire, {[&](const std::string& line) { progress.Show(line); }, decided});
   progress.Clear();
   if (const absl::Status status = trials.status(); !status.ok() && !absl::IsCancelled(status))
     return PrintErrors(status);

@@ -24,8 +24,8 @@ constexpr std::uint64_t kMarginsInBudget = 3, kBudgetsOfCure = 2;
 
 class Inquiry {
  public:
-  Inquiry(Trials& trials, const Questionnaire& questionnaire, const std::function<void(const std::string&)>& show)
-      : trials_(trials), questionnaire_(questionnaire), show_(show) {}
+  Inquiry(Trials& trials, const Questionnaire& questionnaire, const Listener& listener)
+      : trials_(trials), questionnaire_(questionnaire), listener_(listener) {}
 
   Answers Run() {
     const std::vector<Stress> later = LaterQuestions();
@@ -56,31 +56,39 @@ class Inquiry {
   }
 
   // Calls `work` for each index, on all threads. An interruption keeps every finished result, also those after an
-  // unfinished one.
+  // unfinished one. `each` gets the results as they become known, in order.
   template <class Result, class Work>
-  std::vector<std::optional<Result>> Compute(std::size_t count, const char* unit, Work work) {
+  std::vector<std::optional<Result>> Compute(std::size_t count, const char* unit, Work work,
+                                             const std::function<void(const Result&)>& each = nullptr) {
     std::vector<std::optional<Result>> results(count);
-    DoAll(count, unit, [&](std::size_t index) {
+    const auto compute = [&](std::size_t index) {
       Result result = work(index);
       if (trials_.status().ok()) results[index] = std::move(result);
+    };
+    DoAll(count, unit, compute, [&](std::size_t index) {
+      if (const std::optional<Result>& result = results[index]; each && result) each(*result);
     });
     return results;
   }
-  void DoAll(std::size_t count, const char* unit, const std::function<void(std::size_t)>& work) {
+  using OfIndex = std::function<void(std::size_t)>;
+  void DoAll(std::size_t count, const char* unit, const OfIndex& work, const OfIndex& done = nullptr) {
     if (count == 0 || !trials_.status().ok()) return;
     std::atomic<std::size_t> finished = 0;
-    const auto one = [&](std::uint64_t index) -> absl::StatusOr<bool> {
+    const auto one = [&](std::uint64_t index) -> absl::StatusOr<std::size_t> {
       work(index);
       if (absl::Status status = trials_.status(); !status.ok()) return status;
       ++finished;
-      return true;
+      return index;
     };
     const auto show = [&] {
-      show_(absl::StrCat("  ", VerdictSoFar(), finished.load(), " of ", Count(count, unit), "  ",
-                         Count(trials_.runs(), "run"), "  ", Count(trials_.spans(), "span")));
+      listener_.show(absl::StrCat("  ", VerdictSoFar(), finished.load(), " of ", Count(count, unit), "  ",
+                                  Count(trials_.runs(), "run"), "  ", Count(trials_.spans(), "span")));
     };
-    DoInOrder<bool>(
-        {0, count - 1}, trials_.options().jobs, one, [&](bool) { show(); }, show);
+    const auto report = [&](std::size_t index) {
+      if (done) done(index);
+      show();
+    };
+    DoInOrder<std::size_t>({0, count - 1}, trials_.options().jobs, one, report, show);
   }
   [[nodiscard]] std::string VerdictSoFar() const {
     if (result_.requirements.empty()) return "";
@@ -98,14 +106,15 @@ class Inquiry {
     DoAll(1, "case without a fault", [&](std::size_t) { steady_ = trials_.RunAll({Question::kSteady}, {}); });
     if (!trials_.status().ok()) return;
     ReadRate(steady_.front());
-    auto decided = Compute<Requirement>(required.size(), "requirement", [&](std::size_t index) {
+    const auto decide = [&](std::size_t index) {
       std::vector<Stress> faults;
       for (const Stress& stress : later) {
         if (stress.question == required[index].question && WhyNot(stress).empty())
           faults.push_back({stress.question, stress.tier, required[index].amount});
       }
       return Decide(trials_, required[index], faults);
-    });
+    };
+    auto decided = Compute<Requirement>(required.size(), "requirement", decide, listener_.decided);
     if (!trials_.status().ok()) return;
     for (std::optional<Requirement>& requirement : decided) result_.requirements.push_back(*std::move(requirement));
   }
@@ -250,7 +259,7 @@ class Inquiry {
 
   Trials& trials_;
   const Questionnaire& questionnaire_;
-  const std::function<void(const std::string&)>& show_;
+  const Listener& listener_;
   Answers result_;
   Sample steady_;         // with the presumed settings
   std::string obstacle_;  // to all questions after the first
@@ -258,8 +267,8 @@ class Inquiry {
 
 }  // namespace
 
-Answers Ask(Trials& trials, const Questionnaire& questionnaire, const std::function<void(const std::string&)>& show) {
-  return Inquiry(trials, questionnaire, show).Run();
+Answers Ask(Trials& trials, const Questionnaire& questionnaire, const Listener& listener) {
+  return Inquiry(trials, questionnaire, listener).Run();
 }
 
 int ExitCodeOf(const Answers& answers) {

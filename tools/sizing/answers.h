@@ -55,8 +55,13 @@ struct Answers {
   bool is_interrupted = false;
 };
 
-// `show` gets a line of progress several times a second. Errors are in Trials::status.
-Answers Ask(Trials& trials, const Questionnaire& questionnaire, const std::function<void(const std::string&)>& show);
+// Both are called in the thread that asks.
+struct Listener {
+  std::function<void(const std::string&)> show;  // gets a line of progress several times a second
+  std::function<void(const Requirement&)> decided = [](const Requirement& /*requirement*/) {};  // without its margins
+};
+// Errors are in Trials::status.
+Answers Ask(Trials& trials, const Questionnaire& questionnaire, const Listener& listener);
 
 int ExitCodeOf(const Answers& answers);
 

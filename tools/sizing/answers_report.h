@@ -41,6 +41,8 @@ inline constexpr const char* kChangedRun = "_changed";
 // A scenario with a variant for the worst run of each answer and of each cure.
 std::string SavedRuns(const Subject& subject, const Answers& answers, scenarios::Scenario base);
 
+// "met: backend outage of 5m without loss", without colours.
+std::string VerdictText(const Subject& subject, const Requirement& requirement);
 std::string AnswersText(const Subject& subject, const Answers& answers, const OutputOptions& output);
 std::string AnswersJson(const Subject& subject, const Answers& answers);
 

@@ -60,6 +60,24 @@ std::string LimitText(const Answer& answer) {
   return limit.holds == 0 ? text : text + " on every seed";
 }
 
+std::string LabelOf(const Subject& subject, const Stress& stress) {
+  constexpr std::array kLabels{"no fault", "backend outage", "peak",     "rolling restart",
+                               "kill",     "power failure",  "scale-out"};
+  std::string label = kLabels.at(static_cast<std::size_t>(stress.question));
+  if (stress.tier < 0) return label;
+  const sim::TierPlan& tier = subject.scenario.plan.tiers[stress.tier];
+  if (stress.question == Question::kRestart && tier.nodes > kMostRestarted)
+    absl::StrAppend(&label, " of ", kMostRestarted);
+  return tier.name + ": " + label;
+}
+
+std::string VerdictIn(const Style& style, const Subject& subject, const Requirement& requirement) {
+  const std::array words{style.Good("met"), style.Doubtful("inconclusive"), style.Bad("NOT MET")};
+  const Stress& stress = requirement.stress;
+  return absl::StrCat(words.at(static_cast<std::size_t>(requirement.fulfilment)), ": ", LabelOf(subject, stress),
+                      stress.amount == 0 ? "" : " of " + AmountText(stress.question, stress.amount), " without loss");
+}
+
 class AnswersPage {
  public:
   AnswersPage(const Subject& subject, const Answers& answers, const OutputOptions& output)
@@ -101,7 +119,7 @@ class AnswersPage {
   }
 
   void AddAnswer(const Answer& answer) {
-    const std::string label = Label(answer.stress);
+    const std::string label = LabelOf(subject_, answer.stress);
     const Sample& sample = answer.sample;
     if (sample.empty()) return Add(label, "not simulated: " + answer.skipped);
     const bool is_steady = answer.stress.question == Question::kSteady;
@@ -183,17 +201,6 @@ class AnswersPage {
     return is_inside(text) && std::ranges::all_of(files, is_inside) ? text.substr(folder.size()) : text;
   }
 
-  [[nodiscard]] std::string Label(const Stress& stress) const {
-    constexpr std::array kLabels{"no fault", "backend outage", "peak",     "rolling restart",
-                                 "kill",     "power failure",  "scale-out"};
-    std::string label = kLabels.at(static_cast<std::size_t>(stress.question));
-    if (stress.tier < 0) return label;
-    const sim::TierPlan& tier = subject_.scenario.plan.tiers[stress.tier];
-    if (stress.question == Question::kRestart && tier.nodes > kMostRestarted)
-      absl::StrAppend(&label, " of ", kMostRestarted);
-    return tier.name + ": " + label;
-  }
-
   void AddAssumptions() {
     std::vector<std::string> lines = Assumptions(subject_, output_.verbose);
     if (!output_.verbose) lines.emplace_back("--verbose shows the option that changes each assumption");
@@ -214,13 +221,9 @@ class AnswersPage {
   }
 
   [[nodiscard]] std::string Verdicts() const {
-    const Style style = StyleOf(output_.color);
-    const std::array words{style.Good("met"), style.Doubtful("inconclusive"), style.Bad("NOT MET")};
     std::string text = answers_.requirements.empty() ? "" : "\n";
     for (const Requirement& requirement : answers_.requirements) {
-      const Stress& stress = requirement.stress;
-      absl::StrAppend(&text, words.at(static_cast<std::size_t>(requirement.fulfilment)), ": ", Label(stress),
-                      stress.amount == 0 ? "" : " of " + AmountText(stress.question, stress.amount), " without loss",
+      absl::StrAppend(&text, VerdictIn(StyleOf(output_.color), subject_, requirement),
                       requirement.fulfilment == Fulfilment::kMissed ? FailureWithoutFault() : "", "\n");
       for (const std::string& line : RemarksOn(requirement))
         absl::StrAppend(&text, "  ", scenarios::Printable(line), "\n");
@@ -304,6 +307,10 @@ class AnswersPage {
 };
 
 }  // namespace
+
+std::string VerdictText(const Subject& subject, const Requirement& requirement) {
+  return VerdictIn({}, subject, requirement);
+}
 
 std::string AnswersText(const Subject& subject, const Answers& answers, const OutputOptions& output) {
   return AnswersPage(subject, answers, output).Text();

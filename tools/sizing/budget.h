@@ -26,9 +26,10 @@ class Budget {
   }
 
   [[nodiscard]] Trials& trials() const { return trials_; }
+  [[nodiscard]] bool Covers(std::uint64_t spans) const { return spans / trials_.seeds() < limit_; }
   [[nodiscard]] bool is_zero() const { return limit_ == 0; }
   // Ask only while no trial of this budget runs.
-  [[nodiscard]] bool is_spent() const { return spent_ / trials_.seeds() >= limit_; }
+  [[nodiscard]] bool is_spent() const { return !Covers(spent_); }
 
  private:
   Trials& trials_;

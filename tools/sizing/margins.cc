@@ -42,17 +42,20 @@ Assumption LatencyOfBackends(const scenarios::LoadedScenario& scenario, Trials& 
   return latency;
 }
 
-Assumption SizeOfSpans(const scenarios::LoadedScenario& scenario, Trials& trials, const std::vector<Stress>& stresses) {
+Assumption SizeOfSpans(const scenarios::LoadedScenario& scenario, const Budget& budget,
+                       const std::vector<Stress>& stresses) {
   const std::uint64_t size = scenario.traces->generated.span_size;
-  std::uint64_t fill = 1;
+  std::uint64_t fill = 1, cost = 0;
   for (const Stress& stress : stresses) {
-    for (const Trial& trial : trials.RunAll(stress, {})) fill = std::max(fill, trial.readings.byte_fill);
+    const Sample sample = budget.trials().RunAll(stress, {});
+    for (const Trial& trial : sample) fill = std::max(fill, trial.readings.byte_fill);
+    cost += sample.front().cost;
   }
   const std::uint64_t guess = std::max(size, kUnpaddedSpanSize) * kFull / fill;
-  return {{{"", "traces.generated.span_size", ""}},
-          "",
-          size,
-          {.most = kMostSpanSize, .guesses = {guess * 65 / 100, guess * 112 / 100}}};
+  std::vector<std::uint64_t> guesses{guess * 65 / 100, guess * 112 / 100};
+  // If the budget outlasts those two, the search would bisect them. Their middle then makes the lower one needless.
+  if (budget.Covers(cost + cost / 2)) guesses.insert(guesses.begin(), guess * 88 / 100);
+  return {{{"", "traces.generated.span_size", ""}}, "", size, {.most = kMostSpanSize, .guesses = std::move(guesses)}};
 }
 
 }  // namespace
@@ -61,16 +64,19 @@ Margin FindMargin(Budget& budget, Margin::Of of, const std::vector<Stress>& stre
   Trials& trials = budget.trials();
   const scenarios::LoadedScenario scenario = trials.With({}).value();
   Assumption assumption =
-      of == Margin::Of::kLatency ? LatencyOfBackends(scenario, trials) : SizeOfSpans(scenario, trials, stresses);
+      of == Margin::Of::kLatency ? LatencyOfBackends(scenario, trials) : SizeOfSpans(scenario, budget, stresses);
   Margin margin{of, assumption.value, {.holds = assumption.value}};
   if (margin.assumed >= assumption.range.most) return margin;
   assumption.range.least = std::min(margin.assumed + margin.assumed / 10 + 1, assumption.range.most);
   assumption.range.resolution = kMarginResolution;
+  // The first failure ends a probe. A slow backend usually shows without a fault, and that is the shortest trial.
+  std::vector<Stress> ordered = stresses;
+  if (of == Margin::Of::kLatency) std::ranges::reverse(ordered);
   margin.limit = FindLimit(budget, assumption.range, [&](std::uint64_t amount, std::size_t seed) {
     Settings settings = assumption.fields;
     for (Setting& setting : settings) setting.value = absl::StrCat(amount, assumption.unit);
     Trial trial;
-    for (const Stress& stress : stresses) {
+    for (const Stress& stress : ordered) {
       if (trial.fails()) break;
       if (Trial next = budget.Run({stress, settings, seed, Depth::kFirstLoss}); !next.lossless())
         trial = std::move(next);

@@ -38,6 +38,13 @@ class Requirements : public testing::Test, public harness::Workspace {
 constexpr const char* kSteady = "--rate 50 --lossless steady";
 constexpr const char* kOutage = "--rate 50 --survives 1m";
 
+TEST_F(Requirements, EachVerdictIsPrintedBeforeTheAnswers) {
+  const std::string options = std::string(kOutage) + " --lossless kill --budget 0";
+  EXPECT_THAT(Sweep(1, "one.yaml", options), testing::ContainsRegex("^decided: met: backend outage of 1m without loss\n"
+                                                                    "decided: NOT MET: kill without loss\n.*no fault"));
+  EXPECT_THAT(Sweep(1, "one.yaml", options + " --quiet"), Not(HasSubstr("decided:")));
+}
+
 TEST_F(Requirements, ACrashHitsANodeThatCarriesSpans) {
   for (const std::string event : {"kill", "power"})
     EXPECT_THAT(Sweep(1, "one.yaml", "--rate 200 --applications 1 --lossless " + event), HasSubstr("NOT MET"));
