@@ -118,7 +118,7 @@ if(FAULTLINE_UNITY)
   set_source_files_properties(tools/sizing/backlog.cc tools/sizing/gauges.cc tools/sizing/trial_run.cc PROPERTIES
     UNITY_GROUP base)
   # These execute once per command. The option goes to a group's file, since a source with options leaves its group.
-  foreach(group commands parsing views import sizing)
+  foreach(group commands parsing views import sizing pictures explaining shrinking)
     set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()
