@@ -8,7 +8,7 @@ on:
   pull_request:
   schedule: [{cron: "17 2 * * *"}]
 env:
-  FAULTLINE: main  # prefer a tag or a commit: its packages are built once and cached
+  FAULTLINE: main  # prefer a release's tag, whose packages are downloaded; others are built once and cached
   PROGRAM: faultline  # for a protocol of your own, the program that CMake builds, such as build/ledger
   # For servers of your own, install them in a further step, and add --allow-programs to each command. With --pack, the
   # findings of `fuzz` replay on any machine, but the artifact then has all files that the servers read.
@@ -26,9 +26,20 @@ jobs:
         uses: actions/cache@v5
         with: {path: packages, key: "faultline-${{ env.FAULTLINE }}"}
       - if: steps.packages.outputs.cache-hit != 'true'
+        run: apt-get update && apt-get install -y ca-certificates curl
+      - name: Download the release, if there is one
+        if: steps.packages.outputs.cache-hit != 'true'
+        env: {RELEASE: "${{ github.server_url }}/${{ vars.FAULTLINE_REPOSITORY }}/releases/download/${{ env.FAULTLINE }}"}
+        run: |
+          mkdir -p packages && cd packages
+          curl -fsSLO "$RELEASE/SHA256SUMS" || exit 0
+          package=$(grep -o "faultline_[^/]*_$(dpkg --print-architecture).deb" SHA256SUMS) || exit 0
+          curl -fsSLO "$RELEASE/$package"
+          sha256sum --check --ignore-missing SHA256SUMS
+      - if: hashFiles('packages/*.deb') == ''
         uses: actions/checkout@v5
         with: {repository: "${{ vars.FAULTLINE_REPOSITORY }}", ref: "${{ env.FAULTLINE }}", path: faultline}
-      - if: steps.packages.outputs.cache-hit != 'true'
+      - if: hashFiles('packages/*.deb') == ''
         run: faultline/tools/package && cp -r faultline/build/packages .
       - run: apt-get update && apt-get install -y ./packages/*.deb
       - if: env.PROGRAM != 'faultline'
@@ -38,9 +49,9 @@ jobs:
           cmake --build build
       - run: $PROGRAM replay tests/seeds --expect holds --allow-empty --junit replay.xml
       - if: github.event_name == 'pull_request'
-        run: $PROGRAM fuzz *.txtpb --explore --for 5m --junit fuzz.xml
+        run: $PROGRAM fuzz ./*.txtpb --explore --for 5m --junit fuzz.xml
       - if: github.event_name == 'schedule'
-        run: $PROGRAM fuzz *.txtpb --explore --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
+        run: $PROGRAM fuzz ./*.txtpb --explore --for 2h --keep-going --seed "$(date +%Y%m%d)000000" --junit fuzz.xml
       - if: always()
         uses: actions/upload-artifact@v6
         with: {name: found, path: "found/violations\nreplay.xml\nfuzz.xml"}

@@ -86,8 +86,23 @@ test("the commands of the Jobs run the campaign", () => {
 test("the workflows for GitHub are valid", async () => {
   assert.deepEqual(await problemsOfWorkflow(workflow), []);
   assert.deepEqual(await problemsOfWorkflow(campaign("github", "--shards", "256", "--setup", "make")), []);
+  for (const path of ["docs/examples/github-workflow.yml", ".github/workflows/release.yml"]) {
+    const shipped = fs.readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
+    assert.deepEqual(await problemsOfWorkflow(shipped), []);
+  }
+});
+
+test("the example downloads a release with the right checksum, and leaves the build to later steps otherwise", () => {
   const shipped = fs.readFileSync(new URL("../../docs/examples/github-workflow.yml", import.meta.url), "utf8");
-  assert.deepEqual(await problemsOfWorkflow(shipped), []);
+  const {run} = yaml.parse(shipped).jobs.hunt.steps.find((step) => step.env?.RELEASE);
+  const download = () => shell(`rm -rf packages; sh -e -c "$STEP" >/dev/null; echo $? $(ls packages/*.deb)`,
+                               {STEP: run, RELEASE: `file://${folder}/release`});
+  assert.equal(download(), "0\n");
+  const name = `faultline_9.9.9_${shell("dpkg --print-architecture").trim()}.deb`;
+  shell(`mkdir release && cd release && echo a >${name} && echo b >faultline.tar.gz && sha256sum f* >SHA256SUMS`);
+  assert.equal(download(), `0 packages/${name}\n`);
+  shell(`echo changed >release/${name}`);
+  assert.match(download(), /^1 /);
 });
 
 test("the check of a workflow rejects an unknown key, an unknown job and a bad expression", async () => {

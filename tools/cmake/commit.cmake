@@ -7,7 +7,7 @@ set(commit "")
 execute_process(COMMAND git -C ${SOURCE} rev-parse --show-prefix
   OUTPUT_VARIABLE prefix OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET RESULT_VARIABLE failed)
 if(NOT failed AND prefix STREQUAL "")
-  execute_process(COMMAND git -C ${SOURCE} describe --always --dirty=.changed --match ${RELEASE}
+  execute_process(COMMAND git -C ${SOURCE} describe --tags --always --dirty=.changed --match ${RELEASE}
     OUTPUT_VARIABLE commit OUTPUT_STRIP_TRAILING_WHITESPACE ERROR_QUIET)
   string(REGEX REPLACE "^${RELEASE}-[0-9]+-g" "" commit "${commit}")
   if(commit STREQUAL RELEASE)
