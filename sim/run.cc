@@ -20,9 +20,10 @@ void Recorder::Add(std::uint64_t event, core::Duration now, Entry entry) {
     line.append("  ").append(TextOf(entry));
   }
   if (!extras.timeline) return;
+  if (entry.phrase == nullptr) return entries.push_back(std::move(entry));
   // In a timeline, the like facts of an event share an entry.
   const auto is_like = [&](const Entry& other) { return other.phrase == entry.phrase && other.node == entry.node; };
-  const auto like = entry.phrase == nullptr ? entries.end() : std::ranges::find_if(entries, is_like);
+  const auto like = std::ranges::find_if(entries, is_like);
   if (like == entries.end()) return entries.push_back(std::move(entry));
   like->count = entry.phrase->is_level ? entry.count : like->count + entry.count;
   like->content.clear();
