@@ -177,7 +177,7 @@ struct Pipeline {
   void EndStep(const Context& step) {
     const Context context = WithCalls(step);
     if (process.phase == Phase::kRunning)
-      assembler.Release(context, [&](Spans kept) { Batch(std::move(kept), context); });
+      assembler.Release(context, [&](Spans kept) { PassOnAssembled(std::move(kept), context); });
     Advance(context);
     if (process.phase == Phase::kLeaving) Leave(context);
     process.level = Level(context);
@@ -249,6 +249,11 @@ struct Pipeline {
     if (context.tier.assemble) spans = assembler.Add(spans, context);
     if (context.tier.tail_sampling || context.tier.groupbytrace) return BatchByTrace(std::move(spans), context);
     Batch(std::move(spans), context);
+  }
+  // The assembler next records that the spans have left. By then, a standby must have journalled what a queue refused.
+  void PassOnAssembled(Spans spans, const Context& context) {
+    Batch(std::move(spans), context);
+    process.failover.Resume(exporters, context);
   }
   // Each trace is a request of its own (tailsamplingprocessor, releaseSampledTrace; groupbytrace, onTraceReleased).
   void BatchByTrace(Spans spans, const Context& context) {

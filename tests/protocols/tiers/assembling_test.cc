@@ -90,6 +90,33 @@ TEST(Assembler, SpansSurviveARestartAndACycleIsMalformed) {
   EXPECT_THAT(Verdicts(collector), ElementsAre(TraceVerdict::kMalformed));
 }
 
+TEST(Assembler, NoCrashLosesATraceOnItsWayToAStandby) {
+  Tier tier = Assembling();
+  tier.exporters[0].queue.persistent = true;
+  tier.exporters.push_back(tier.exporters[0]);
+  tier.exporters[0].queue.queue_size = 1;
+  tier.exporters[1].standby = true;
+  // The first trace fills the first queue. The second has two spans.
+  const auto release_both = [](Bench& collector) {
+    collector.Receive({SpanOf(1, 1, 0, 1s)});
+    collector.Wait(15s);
+    collector.Receive({SpanOf(2, 1, 0, 1s), SpanOf(2, 2, 1)});
+    const std::size_t acknowledged = collector.records();
+    collector.Wait(15s);
+    return acknowledged;
+  };
+  Bench unharmed(tier);
+  const std::size_t acknowledged = release_both(unharmed);
+  ASSERT_EQ(unharmed.Discarded(DiscardReason::kQueueFull), 2);
+  for (std::size_t records = acknowledged; records <= unharmed.records(); ++records) {
+    Bench collector(tier);
+    release_both(collector);
+    collector.Crash(records);
+    collector.Wait(15s);
+    EXPECT_THAT(collector.Delivered(), testing::Contains(2)) << records << " records survived";
+  }
+}
+
 TEST(Assembler, SilentPeerMakesTheVerdictUnknownAndTheTraceIsKept) {
   Bench collector(Assembling(2));
   collector.Receive({SpanOf(1)});

@@ -1,4 +1,4 @@
-// Bench: a single collector of a tier, with a clock that the test sets and a disk that loses nothing.
+// Bench: a single collector of a tier, with a clock that the test sets and a disk that loses nothing unless told to.
 #pragma once
 
 #include <array>
@@ -83,6 +83,11 @@ class Bench final : private core::Clocks, private core::Devices {
       core::Visit([this](const auto& each) { node_.Replay(each); }, record);
     }
     node_.Start(env_);
+  }
+  // A restart after which the disk has only its first records.
+  void Crash(std::size_t records) {
+    while (effects_.written.size() > records) effects_.written.pop_back();
+    Restart();
   }
   void Drain() { node_.Drain(env_); }
   void Stop() { node_.Stop(env_); }
