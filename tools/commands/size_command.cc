@@ -156,10 +156,10 @@ int SizeCommand(const SweepOptions& options) {
   CatchInterrupts();
   Progress progress(options.output.progress);
   sizing::Trials trials(subject.scenario, subject.options);
-  const auto decided = [&](const sizing::Requirement& requirement) {
+  const auto decided = [&](const sizing::Requirement& requirement, const sizing::Sample& steady) {
     if (options.output.quiet || options.output.json) return;
     progress.Clear();
-    std::fprintf(stderr, "decided: %s\n", VerdictText(subject, requirement).c_str());
+    std::fprintf(stderr, "decided: %s\n", VerdictText(subject, requirement, steady).c_str());
   };
   const sizing::Answers answers =
       Ask(trials, options.questionnaire, {[&](const std::string& line) { progress.Show(line); }, decided});

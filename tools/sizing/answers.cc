@@ -114,7 +114,8 @@ class Inquiry {
       }
       return Decide(trials_, required[index], faults);
     };
-    auto decided = Compute<Requirement>(required.size(), "requirement", decide, listener_.decided);
+    const auto tell = [this](const Requirement& requirement) { listener_.decided(requirement, steady_); };
+    auto decided = Compute<Requirement>(required.size(), "requirement", decide, tell);
     if (!trials_.status().ok()) return;
     for (std::optional<Requirement>& requirement : decided) result_.requirements.push_back(*std::move(requirement));
   }

@@ -58,7 +58,8 @@ struct Answers {
 // Both are called in the thread that asks.
 struct Listener {
   std::function<void(const std::string&)> show;  // gets a line of progress several times a second
-  std::function<void(const Requirement&)> decided = [](const Requirement& /*requirement*/) {};  // without its margins
+  // Gets a requirement without its margins, and the runs without a fault.
+  std::function<void(const Requirement&, const Sample&)> decided = [](const auto&...) {};
 };
 // Errors are in Trials::status.
 Answers Ask(Trials& trials, const Questionnaire& questionnaire, const Listener& listener);

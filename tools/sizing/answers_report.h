@@ -42,7 +42,7 @@ inline constexpr const char* kChangedRun = "_changed";
 std::string SavedRuns(const Subject& subject, const Answers& answers, scenarios::Scenario base);
 
 // "met: backend outage of 5m without loss", without colours.
-std::string VerdictText(const Subject& subject, const Requirement& requirement);
+std::string VerdictText(const Subject& subject, const Requirement& requirement, const Sample& steady);
 std::string AnswersText(const Subject& subject, const Answers& answers, const OutputOptions& output);
 std::string AnswersJson(const Subject& subject, const Answers& answers);
 

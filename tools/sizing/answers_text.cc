@@ -71,11 +71,20 @@ std::string LabelOf(const Subject& subject, const Stress& stress) {
   return tier.name + ": " + label;
 }
 
-std::string VerdictIn(const Style& style, const Subject& subject, const Requirement& requirement) {
+std::string FailureWithoutFault(const Subject& subject, const Sample& steady) {
+  if (steady.empty()) return "";
+  const Trial& worst = steady[Worst(steady)];
+  if (worst.lost > 0) return "; spans are lost even without a fault";
+  return worst.growth ? "; " + BacklogName(subject, *worst.growth) + " grows even without a fault" : "";
+}
+
+std::string VerdictIn(const Style& style, const Subject& subject, const Requirement& requirement,
+                      const Sample& steady) {
   const std::array words{style.Good("met"), style.Doubtful("inconclusive"), style.Bad("NOT MET")};
   const Stress& stress = requirement.stress;
   return absl::StrCat(words.at(static_cast<std::size_t>(requirement.fulfilment)), ": ", LabelOf(subject, stress),
-                      stress.amount == 0 ? "" : " of " + AmountText(stress.question, stress.amount), " without loss");
+                      stress.amount == 0 ? "" : " of " + AmountText(stress.question, stress.amount), " without loss",
+                      requirement.fulfilment == Fulfilment::kMissed ? FailureWithoutFault(subject, steady) : "");
 }
 
 class AnswersPage {
@@ -222,21 +231,13 @@ class AnswersPage {
 
   [[nodiscard]] std::string Verdicts() const {
     std::string text = answers_.requirements.empty() ? "" : "\n";
+    const Sample steady = answers_.answers.empty() ? Sample{} : answers_.answers.front().sample;
     for (const Requirement& requirement : answers_.requirements) {
-      absl::StrAppend(&text, VerdictIn(StyleOf(output_.color), subject_, requirement),
-                      requirement.fulfilment == Fulfilment::kMissed ? FailureWithoutFault() : "", "\n");
+      absl::StrAppend(&text, VerdictIn(StyleOf(output_.color), subject_, requirement, steady), "\n");
       for (const std::string& line : RemarksOn(requirement))
         absl::StrAppend(&text, "  ", scenarios::Printable(line), "\n");
     }
     return text;
-  }
-
-  [[nodiscard]] std::string FailureWithoutFault() const {
-    if (answers_.answers.empty()) return "";
-    const Sample& steady = answers_.answers.front().sample;
-    const Trial& worst = steady[Worst(steady)];
-    if (worst.lost > 0) return "; spans are lost even without a fault";
-    return worst.growth ? "; " + BacklogName(subject_, *worst.growth) + " grows even without a fault" : "";
   }
 
   [[nodiscard]] std::vector<std::string> RemarksOn(const Requirement& requirement) const {
@@ -308,8 +309,8 @@ class AnswersPage {
 
 }  // namespace
 
-std::string VerdictText(const Subject& subject, const Requirement& requirement) {
-  return VerdictIn({}, subject, requirement);
+std::string VerdictText(const Subject& subject, const Requirement& requirement, const Sample& steady) {
+  return VerdictIn({}, subject, requirement, steady);
 }
 
 std::string AnswersText(const Subject& subject, const Answers& answers, const OutputOptions& output) {

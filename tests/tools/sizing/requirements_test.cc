@@ -45,6 +45,11 @@ TEST_F(Requirements, EachVerdictIsPrintedBeforeTheAnswers) {
   EXPECT_THAT(Sweep(1, "one.yaml", options + " --quiet"), Not(HasSubstr("decided:")));
 }
 
+TEST_F(Requirements, AnEarlyVerdictSaysIfThePipelineFailsWithoutAFault) {
+  EXPECT_THAT(Sweep(1, "one.yaml", "--rate 200 --backend-latency 20s --lossless kill --budget 0"),
+              testing::ContainsRegex("^decided: NOT MET: kill without loss; [^\n]* even without a fault\n"));
+}
+
 TEST_F(Requirements, ACrashHitsANodeThatCarriesSpans) {
   for (const std::string event : {"kill", "power"})
     EXPECT_THAT(Sweep(1, "one.yaml", "--rate 200 --applications 1 --lossless " + event), HasSubstr("NOT MET"));
