@@ -105,6 +105,19 @@ test("the example downloads a release with the right checksum, and leaves the bu
   assert.match(download(), /^1 /);
 });
 
+test("the example keeps its packages only until the branch moves", () => {
+  const shipped = fs.readFileSync(new URL("../../docs/examples/github-workflow.yml", import.meta.url), "utf8");
+  const {steps} = yaml.parse(shipped).jobs.hunt;
+  assert.match(steps.find((step) => step.id === "packages").with.key, /steps\.commit\.outputs\.id/);
+  const environment = {STEP: steps.find((step) => step.id === "commit").run, SOURCE: "source", FAULTLINE: "main"};
+  shell("git init -q -b main source");
+  for (const message of ["first", "second"]) {
+    shell(`git -C source -c user.name=test -c user.email=test@localhost commit -q --allow-empty -m ${message}`);
+    assert.equal(shell(`rm -f output; GITHUB_OUTPUT=output sh -e -c "$STEP"; cat output`, environment),
+                 `id=${shell("git -C source rev-parse HEAD")}`);
+  }
+});
+
 test("the check of a workflow rejects an unknown key, an unknown job and a bad expression", async () => {
   const problems = async (from, to) => (await problemsOfWorkflow(workflow.replace(from, to))).join();
   assert.match(await problems("fail-fast", "fail-quickly"), /fail-quickly/);
