@@ -250,7 +250,7 @@ struct Pipeline {
     if (context.tier.tail_sampling || context.tier.groupbytrace) return BatchByTrace(std::move(spans), context);
     Batch(std::move(spans), context);
   }
-  // The assembler next records that the spans have left. By then, a standby must have journalled what a queue refused.
+  // A standby must journal the spans that a full queue refuses, before the assembler records that they have left.
   void PassOnAssembled(Spans spans, const Context& context) {
     Batch(std::move(spans), context);
     process.failover.Resume(exporters, context);
