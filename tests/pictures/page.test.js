@@ -10,16 +10,25 @@ const selected = (page) => page.evaluate(() => viewer.event);
 const xOf = (page, event) => page.evaluate((event) => viewer.diagram.frame.xOfEvent(viewer.main, event), event);
 const pixels = (page) => page.evaluate(() => document.getElementById("canvas").toDataURL());
 
+// The story and the verdict's sentence as `explain` prints them, without the asterisks around decisive values.
+// The page has these words too, whereas the JSON keeps every field of a message.
+function printed(name) {
+  const text = faultline(["explain", cause(name), "--no-odds"]);
+  const lines = [...text.matchAll(/^ +\d+ +\d+\.\d+s [ *] (.*)$/gm)].map(([, line]) => line.replace(/\*([^ *]+)\*/g, "$1"));
+  return {lines, sentence: text.match(/^VIOLATED .*\n {2}(.*)$/m)[1]};
+}
+
 for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) => file.replace(/\.seed$/, ""))) {
   test(`${name} opens at the story that explain tells, and its first screen shows all of it`, async (t) => {
-    const told = explained(name), page = await open(t, view([cause(name)]), "", LAPTOP);
+    const told = explained(name), words = printed(name), page = await open(t, view([cause(name)]), "", LAPTOP);
     assert.equal(await page.textContent("#verdict"), told.monitor);
-    assert.equal(await page.textContent("#sentence"), told.explanation);
+    assert.equal(await page.textContent("#sentence"), words.sentence);
     assert.equal(await selected(page), Number(told.event));
     assert.ok((await xOf(page, Number(told.event))) < (await page.locator("#canvas").boundingBox()).width);
     const lines = await page.locator("#steps .lines > *").allTextContents();
-    assert.equal(lines.pop(), `✕ ${told.explanation}`);
-    assert.deepEqual(lines, told.story.map(({text}) => (text.length > 400 ? `${text.slice(0, 400)}…` : text)));
+    assert.equal(lines.pop(), `✕ ${words.sentence}`);
+    assert.deepEqual(lines, words.lines);
+    assert.equal(lines.length, told.story.length);
     const [steps, story] = [await page.locator("#steps").boundingBox(), await page.locator("#story").boundingBox()];
     assert.ok(steps.y >= story.y && steps.y + steps.height <= 768);
     const pastOf = () => viewer.main.inPast.slice(1).reduce((sum, one) => sum + one);
