@@ -84,6 +84,9 @@ check_sources() {
       *) reject "$1" "changes $source: a mutant may change only files in protocols/" ;;
     esac
   done
+}
+
+check_applies() {
   said=$(sh "$here/plant.sh" patch "$1" . "$planted/tree" 2>&1) || reject "$1" "$(printf '%s\n' "$said" | tail -n 1 | sed "s,^$1: ,,")"
 }
 
@@ -96,14 +99,18 @@ check() {
   check_told "$1"
   check_sample "$1"
   check_sources "$1"
+  check_applies "$1"
 }
 
 found=0
 for folder in "$mutants"/*/; do
   protocol=$(basename "$folder")
   case $protocol in
-    consistency | values) continue ;; # killed by unit tests, and with another header format
-    scenarios) continue ;;            # shared by the protocols
+    consistency | values) # killed by unit tests, and with another header format
+      for patch in "$folder"*.patch; do check_applies "$patch"; done
+      continue
+      ;;
+    scenarios) continue ;; # shared by the protocols
   esac
   samples=0
   for patch in "$mutants/$protocol"/*.patch; do

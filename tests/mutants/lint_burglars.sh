@@ -125,6 +125,14 @@ echo 'REGISTER_INVARIANT("no-stall")' >"$tree/invariants/liveness/no_stall.cc"
 rejects 'an invariant that nothing violates' 'want a mutant with "Breaks: no-stall"'
 echo 'expect { violates: "no-stall" }' >"$tree/scenarios/stall.txtpb"
 accepts 'an invariant that a scenario violates'
+for folder in consistency values; do
+  fresh_tree
+  mkdir "$tree/tests/mutants/$folder"
+  sed -n '/^--- /,$p' "$good" >"$tree/tests/mutants/$folder/answers_nobody.patch"
+  accepts "a patch in $folder"
+  sed -i 's/^ Think();/ Dream();/' "$tree/tests/mutants/$folder/answers_nobody.patch"
+  rejects "a stale patch in $folder" 'does not apply'
+done
 fresh_tree
 rm "$good"
 rejects 'a tree without patches' 'was given the wrong folder'
