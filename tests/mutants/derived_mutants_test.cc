@@ -108,7 +108,6 @@ const std::map<std::string, Excuse> kHarmless = {
     {"collector ignore Refused", {"costs time: the next term, or the exporter's own timeout, has the same effect"}},
     {"zab ignore Refused",
      {"costs time: a leader refuses when its epoch is exhausted, and soon closes all connections"}},
-    {"ignore TimeoutNow", {"costs time: the leader continues if its successor is not elected soon"}},
     {"ignore TakeOver",
      {"costs time: the leader continues if its successor does not lead soon, or the followers time out"}},
     {"ignore Closed", {"costs time: a closed connection falls silent and times out"}},
