@@ -53,6 +53,6 @@ set_target_properties(faultline_tracer PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY}
 
 faultline_optional_libraries(faultline_tracer CAPSTONE "one processor for all programs, their spins, and stalls at locks" HEADERS capstone/capstone.h
   LIBRARIES capstone PACKAGES libcapstone-dev)
-faultline_optional_libraries(faultline_tracer LIBDW "the functions and lines of stalls and deadlocks"
+faultline_optional_libraries(faultline_tracer LIBDW "the functions and lines of crashes, stalls and deadlocks"
   HEADERS elfutils/libdwfl.h libelf.h lzma.h bzlib.h zstd.h zlib.h LIBRARIES dw elf lzma bz2 zstd z
   PACKAGES libdw-dev libelf-dev liblzma-dev libbz2-dev libzstd-dev zlib1g-dev)

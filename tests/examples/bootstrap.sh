@@ -55,6 +55,12 @@ calls 1 '^install'
 calls 1 '^install libseccomp-dev'
 [ ! -e "$work/build/developer" ]
 
+# The build leaves out a feature whose library is missing, so every such library must be installed.
+optional=$(sed -n 's/.* PACKAGES \(lib[^)]*\))$/\1/p' "$1/CMakeLists.txt" "$1/sim/programs/kernel.cmake")
+[ -n "$optional" ]
+try 0 "$(printf '%s' "$optional" | tr '\n' ' ')"
+for package in $optional; do calls 1 "^install $package\$"; done
+
 for with in programs ci; do
   try 0 "$servers" --with "$with"
   calls 6 '^install'
