@@ -30,6 +30,8 @@ struct ProgramsReport;
 
 struct Measures;
 struct PromiseCounts;
+struct ServiceLevels;
+class ServiceObserver;
 
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
@@ -125,7 +127,7 @@ struct RequestCounts {
   std::uint64_t timed_out = 0;
 };
 
-// When callers were served; see outages.h.
+// When the callers of the first hop were served, for the worst kind of request; see outages.h.
 struct ServiceReport {
   core::Duration waited{};             // total time in which at least one caller waited for an answer
   core::Duration longest{};            // the longest outage; 0: there was none
@@ -232,6 +234,7 @@ struct RunExtras {
   bool has_witness = true;     // of collectors (tools/witness/); false: the invariants that need it do not apply
   bool has_measures = false;   // fill Report::measures
   bool has_invariants = true;  // false, only with collectors: the report has counts, but no verdict
+  ServiceObserver* service_observer = nullptr;  // see service_levels.h
 };
 
 struct Report {
@@ -283,6 +286,7 @@ struct Report {
   bool exhausted_events = false;                    // Plan::max_events cut it short
   std::vector<TypedFaultReport> typed_faults{};     // in the scenario's order; empty for a seed file
   std::vector<Demand> demands{};                    // each with the evidence of this run
+  std::shared_ptr<ServiceLevels> levels{};          // set whenever `service` is; see service_levels.h
 };
 
 }  // namespace sim

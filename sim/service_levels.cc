@@ -1,0 +1,32 @@
+#include "sim/service_levels.h"
+
+#include <algorithm>
+
+#include "sim/report.h"
+
+namespace sim {
+namespace {
+
+const ServiceLevel* WorstLevel(const std::vector<ServiceLevel>& services, bool is_first) {
+  const ServiceLevel* worst = nullptr;
+  for (const ServiceLevel& level : services) {
+    if (level.is_first != is_first || !level.region.empty()) continue;
+    if (worst == nullptr || level.unserved > worst->unserved) worst = &level;
+  }
+  return worst;
+}
+
+}  // namespace
+
+Outage ServiceLevel::Longest() const {
+  return outages.empty() ? Outage{} : *std::ranges::max_element(outages, {}, &Outage::length);
+}
+
+std::uint32_t ServiceLevel::available_per_billion() const {
+  return ServiceReport{.unserved = unserved, .storm = storm}.available_per_billion();
+}
+
+const ServiceLevel* ServiceLevels::WorstOfFirstHop() const { return WorstLevel(services, true); }
+const ServiceLevel* ServiceLevels::WorstOfLaterHops() const { return WorstLevel(services, false); }
+
+}  // namespace sim

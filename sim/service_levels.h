@@ -1,0 +1,122 @@
+// Service levels: what the users of a cluster would measure in one run. How late were their spans, and when were their
+// requests not served? All times are true times. docs/reference/figures.md defines each figure.
+#pragma once
+
+#include <array>
+#include <cstddef>
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "protocols/core/fingerprint.h"
+#include "protocols/core/types.h"
+#include "sim/delays.h"
+
+namespace sim {
+
+// A span is timed from its end until each of these.
+enum class SpanStage : std::uint8_t {
+  kAcknowledged,  // its application has the acknowledgement
+  kStored,        // a node of the backend has it
+  kEverywhere,    // every healthy node of the backend has it
+};
+inline constexpr std::array<std::string_view, 3> kSpanStageNames{"acknowledged", "stored", "everywhere"};
+
+// A span that was sampled out counts only in the first stage. Any other that has not arrived counts as Delays::kNever.
+struct SpanDelays {
+  using ByStage = std::array<Delays, kSpanStageNames.size()>;
+  struct Region {
+    std::string name;
+    ByStage stages{};
+  };
+
+  ByStage stages{};
+  std::vector<Region> regions{};  // of the spans' applications, in the scenario's order; empty: there are no regions
+  bool has_replicas = false;      // false: the backend is one store, so kEverywhere only repeats kStored
+};
+
+// kAny also has the requests that neither read nor write, and all exports.
+enum class RequestKind : std::uint8_t { kAny, kRead, kWrite };
+inline constexpr std::array<std::string_view, 3> kRequestKindNames{"any", "reads", "writes"};
+
+struct Outage {
+  core::Duration from{}, until{};
+  [[nodiscard]] core::Duration length() const { return until - from; }
+  bool operator==(const Outage&) const = default;
+};
+
+// The service that one group of callers got for one kind of request; sim/observers/outages.h defines an outage.
+struct ServiceLevel {
+  std::string hop;        // the receivers: "backend", the name of a tier, or "cluster" for clients
+  bool is_first = false;  // the callers are clients or applications; otherwise collectors
+  RequestKind kind = RequestKind::kAny;
+  std::string region{};  // of the callers; empty: all of them. Only the first hop has regions
+
+  std::vector<Outage> outages{};         // in order; the last may outlast the fault phase
+  core::Duration storm{};                // as far as the run got
+  core::Duration unserved{}, unknown{};  // of the storm, as in ServiceReport
+  // Only of clients. A failure is excused if the cluster was starting, or a link lost a packet by chance.
+  std::uint64_t answered = 0, failed = 0, excused = 0;
+  Delays latency{};  // of the answered requests
+
+  [[nodiscard]] Outage Longest() const;  // empty if there is none
+  // The share of the storm without an outage, rounded down.
+  [[nodiscard]] std::uint32_t available_per_billion() const;
+};
+
+// How the spans compare with Plan::max_delay.
+struct LateSpans {
+  std::uint64_t spans = 0;
+  std::uint64_t late = 0;                     // they took longer, or are lost
+  std::uint64_t pending = 0;                  // the run ended before their time was up
+  std::optional<core::Fingerprint> latest{};  // the one that took longest, or else one that never arrived
+};
+
+struct ServiceLevels {
+  // The first is that of all requests at the first hop. Kinds, regions and later hops follow, if they had any request.
+  std::vector<ServiceLevel> services{};
+  std::optional<SpanDelays> delays{};  // only with applications
+  std::optional<LateSpans> late_spans{};
+  // Reads that missed a write which had been acknowledged before they began. Unset: requests are no reads and writes.
+  std::optional<std::uint64_t> stale_reads{};
+  // Only with RunExtras::has_measures, since they need every record and packet serialised.
+  std::optional<std::uint64_t> stored_bytes{};           // the journals of the cluster's nodes, at the end
+  std::optional<std::uint64_t> bytes_between_regions{};  // of all packets, with their headers; unset without regions
+
+  // The level with the most time in outages, among the kinds of the first hop, or among the later hops. Null: none.
+  [[nodiscard]] const ServiceLevel* WorstOfFirstHop() const;
+  [[nodiscard]] const ServiceLevel* WorstOfLaterHops() const;
+};
+
+// Gets each span and attempt of a run, for a picture. RunExtras::service_observer names it.
+class ServiceObserver {
+ public:
+  struct Span {
+    SpanStage stage{};
+    std::uint32_t region = 0;  // its application's place in Plan::regions; 0 without regions
+    core::Duration ended{};
+    core::Duration delay{};  // Delays::kNever is told at the end of the run
+    bool is_lost = false;    // with kNever; false: it was still on its way
+  };
+  // A client's request, or one attempt to export.
+  struct Attempt {
+    enum class Outcome : std::uint8_t { kServed, kFailed };
+    std::string_view hop;  // as in ServiceLevel
+    bool is_first = false;
+    RequestKind kind{};
+    std::uint32_t region = 0;  // of the caller
+    core::Duration began{}, ended{};
+    Outcome outcome{};
+  };
+
+  // Once for each stage of each span that SpanDelays counts.
+  virtual void OnSpan(const Span& span) = 0;
+  virtual void OnAttempt(const Attempt& attempt) = 0;
+
+ protected:
+  ~ServiceObserver() = default;
+};
+
+}  // namespace sim
