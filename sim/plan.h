@@ -103,6 +103,20 @@ struct FarLink {
   }
 };
 
+// These senders keep one connection to each of these receivers for all their exports, as gRPC does.
+struct KeptLink {
+  std::uint32_t first_sender = 0, senders = 0;
+  std::uint32_t first_receiver = 0, receivers = 0;
+
+  [[nodiscard]] bool Leads(std::uint32_t from, std::uint32_t to) const {
+    return from - first_sender < senders && to - first_receiver < receivers;
+  }
+};
+
+// A seed file keeps the edition of the model that it was found with, and so its course. The second edition came with
+// 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), and distinct victims (targets.h).
+inline constexpr std::uint32_t kFirstModelEdition = 1, kModelEdition = 2;
+
 // The order in which records reach the medium. It decides which of them survive a power failure.
 enum class DiskOrder : std::uint8_t {
   kPrefix,     // as written: a random prefix survives, of which the last record may be torn
@@ -126,6 +140,10 @@ struct DiskPlan {
   DiskBudget budget = DiskBudget::kQuorum;
   core::Duration write_back{};  // without `sync`: the longest time that a record is only in memory; 0: that of a sync
 };
+
+// The most that offsets and steps together may move a wall clock. A run begins in 2026, so a span's timestamp stays
+// after 1970, and the sum of two differences between clocks fits in a Duration.
+inline constexpr core::Duration kMostClockError = std::chrono::hours(50 * 365 * 24);
 
 // Offset and drift are drawn once per node.
 struct ClockPlan {
@@ -341,6 +359,9 @@ struct Plan {
   bool awaits_late_spans = true;  // false for a seed file from before 0.4.0; see facts::LossesAllowed
   // By node number, if a fault names a service: the applications' names, and empty names for all other nodes.
   std::vector<std::string> services{};
+  std::uint32_t model_edition = kModelEdition;
+  std::vector<KeptLink> kept_links{};
+  bool regional_exports = false;  // each application exports only to the nodes of its own region
 };
 
 }  // namespace sim

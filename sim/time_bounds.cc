@@ -213,7 +213,8 @@ Duration LongestStall(const Plan& plan, LoadSoFar load) {
 Duration ServeWithin(const Plan& plan, LoadSoFar load) {
   constexpr std::uint64_t kAttempts = 10;
   if (plan.serve_within != Duration{}) return plan.serve_within;
-  if (!plan.tiers.empty()) return {};  // tiers may refuse exports even if the cluster is healthy
+  if (!plan.tiers.empty()) return {};    // tiers may refuse exports even if the cluster is healthy
+  if (plan.regional_exports) return {};  // an application may not know any node of the majority
   if (plan.patience == Duration{} || AskAgain(plan) == Duration{} || plan.workload.sticky) return {};
   return Times(kAttempts, plan.patience + AnswerOf(plan).longest) +
          std::max(Times(plan.nodes, AskAgain(plan)), Attempts(plan)) + CatchUp(plan, load);

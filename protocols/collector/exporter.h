@@ -10,6 +10,7 @@
 //
 // A collector that is down refuses the connection, so the attempt fails at once. An exporter with `one_endpoint` stays
 // with its collector of the first tier, like an SDK. A backend is one service, so every exporter tries its next node.
+// A regional exporter knows only the collectors of its own region, and waits for them if they are all down.
 //
 // Sources: OpenTelemetry specification, "Batching processor"; OTLP specification, "Failures", "Throttling" and
 // "Duplicate Data".
@@ -53,7 +54,9 @@ struct Exporter {
     constexpr int kBits = 16;
     const auto started = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
     sequence = (started << kBits) + env.Draw(std::uint64_t{1} << kBits);
-    endpoint = core::Number(env.self()) / env.config().traffic->tiers.regions % Endpoints(env);
+    const Traffic& traffic = *env.config().traffic;
+    const auto regions = traffic.homes.empty() ? traffic.tiers.regions : traffic.homes.size();
+    endpoint = static_cast<std::uint32_t>(core::Number(env.self()) / regions % Endpoints(env));
   }
 
   bool busy() const { return sending.has_value() || !queue.empty(); }
@@ -176,14 +179,25 @@ struct Exporter {
     endpoint = ready.empty() ? 0 : ready[env.Draw(ready.size())];
   }
 
+  // Null unless the exporter is regional. Applications are assigned to regions round-robin (sim/model/network.h).
+  template <class Env>
+  static const Home* HomeOf(const Env& env) {
+    const Traffic& traffic = *env.config().traffic;
+    if (traffic.homes.empty()) return nullptr;
+    const std::uint32_t application = core::Number(env.self()) - env.config().collectors - traffic.tiers.nodes;
+    return &traffic.homes[application % traffic.homes.size()];
+  }
+
   template <class Env>
   static std::uint32_t Endpoints(const Env& env) {
+    if (const Home* home = HomeOf(env)) return home->count;
     const std::uint32_t entries = env.config().traffic->tiers.entries;
     return entries > 0 ? entries : env.config().collectors;
   }
 
   template <class Env>
   core::NodeId Receiver(const Env& env) const {
+    if (const Home* home = HomeOf(env)) return core::NodeId{home->first + endpoint * home->step};
     const TiersOnTheWay& tiers = env.config().traffic->tiers;
     if (tiers.entries == 0) return core::NodeId{endpoint};
     const std::uint32_t first = env.config().collectors;

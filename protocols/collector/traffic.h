@@ -30,6 +30,7 @@ struct ExporterConfig {
   core::Duration give_up = std::chrono::seconds(300);  // after the first attempt; 0: never
   core::Duration deadline{};                           // for an export with all its retries; 0: none
   bool one_endpoint = false;                           // it stays with one collector of the first tier
+  bool regional = false;                               // it uses only the collectors of its region: Traffic::homes
 };
 // The longest time until an exporter without an answer retries at another collector.
 inline core::Duration AskAgain(const ExporterConfig& exporter) {
@@ -65,6 +66,13 @@ struct TiersOnTheWay {
   bool has_service = false;  // it leads each new connection to a node of the first tier that is ready
 };
 
+// The collectors of one region that applications export to. Their numbers are `step` apart.
+struct Home {
+  std::uint32_t first = 0;
+  std::uint32_t count = 0;
+  std::uint32_t step = 1;
+};
+
 struct Traffic {
   std::vector<tracing::RecordedExport> recorded;  // sorted by time
   std::uint32_t speed = 1;                        // multiple of the recorded pace
@@ -73,6 +81,7 @@ struct Traffic {
   TiersOnTheWay tiers{};
   // Generated load ends at this time, if that is before the end of the storm. An observer may lower it during the run.
   const core::Duration* load_limit = nullptr;
+  std::vector<Home> homes{};  // by region; empty unless the exporter is regional
 };
 
 // Assigns the recorded exports to applications. There is one application per service.name, in the order of their first

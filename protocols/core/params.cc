@@ -19,9 +19,16 @@ struct Unit {
   std::uint64_t size;
 };
 
-// Ascending. "m" is a minute, never a milli or a metre.
-constexpr Unit kTimeUnits[] = {
-    {"ns", 1}, {"us", 1'000}, {"ms", 1'000'000}, {"s", 1'000'000'000}, {"m", 60'000'000'000}, {"h", 3'600'000'000'000}};
+// Ascending. "m" is a minute, never a milli or a metre. A year has 365 days, as in Prometheus.
+constexpr std::uint64_t kDay = 86'400'000'000'000;
+constexpr Unit kTimeUnits[] = {{"ns", 1},
+                               {"us", 1'000},
+                               {"ms", 1'000'000},
+                               {"s", 1'000'000'000},
+                               {"m", 60'000'000'000},
+                               {"h", 3'600'000'000'000},
+                               {"d", kDay},
+                               {"y", 365 * kDay}};
 constexpr Unit kShareUnits[] = {{"ppb", 1}, {"ppm", 1'000}, {"%", 10'000'000}};
 constexpr Unit kRateUnits[] = {{"B/s", 1},          {"kB/s", 1'000},         {"KB/s", 1'000},
                                {"MB/s", 1'000'000}, {"GB/s", 1'000'000'000}, {"KiB/s", 1U << 10},
@@ -193,7 +200,7 @@ absl::StatusOr<bool> ParseFlag(std::string_view text) {
 
 absl::StatusOr<Duration> ParseDuration(std::string_view text) {
   const std::optional<std::uint64_t> value = Nanoseconds(text);
-  if (!value) return Want("a duration such as \"5ms\" (units ns, us, ms, s, m, h)", text);
+  if (!value) return Want("a duration such as \"5ms\" (units ns, us, ms, s, m, h, d, y)", text);
   return Duration(static_cast<Duration::rep>(*value));
 }
 
@@ -201,7 +208,7 @@ absl::StatusOr<Between> ParseBetween(std::string_view text) {
   const std::size_t dots = text.find("..");
   const auto min = Nanoseconds(text.substr(0, dots));
   const auto max = dots == std::string_view::npos ? min : Nanoseconds(text.substr(dots + 2));
-  if (!min || !max) return Want("\"5ms\" or \"1ms..10ms\" (units ns, us, ms, s, m, h)", text);
+  if (!min || !max) return Want("\"5ms\" or \"1ms..10ms\" (units ns, us, ms, s, m, h, d, y)", text);
   if (*min > *max) return Want("the smaller end first, as in \"1ms..10ms\"", text);
   return Between{Duration(static_cast<Duration::rep>(*min)), Duration(static_cast<Duration::rep>(*max))};
 }
@@ -236,7 +243,8 @@ std::string FormatDuration(Duration duration) {
   if (value == 0) return "0s";
   std::string best = std::to_string(value) + "ns";
   for (const Unit& unit : kTimeUnits) {
-    if (unit.size > value) break;
+    // Times up to a day also go into files for other programs, and Go knows no days.
+    if (unit.size > value || (unit.size == kDay && value == kDay)) break;
     const std::optional<std::string> text = InUnit(value, unit);
     if (text && text->size() < best.size()) best = *text;
   }

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
@@ -57,6 +58,7 @@ class Resolver : public FieldReader {
 
  private:
   void ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan& to);
+  void ReadOffset(const std::string& text, sim::ClockPlan& to);
   void ReadRegions(const faultline::scenarios::Cluster& from, sim::Plan& to);
   void ReadRegionLinks(const faultline::scenarios::Cluster& from, sim::Plan& to);
   std::uint32_t FindRegion(const std::string& path, const std::string& name, const sim::Plan& plan);
@@ -66,6 +68,7 @@ class Resolver : public FieldReader {
   void ReadWorkload(const faultline::scenarios::Workload& from, sim::WorkloadPlan& to);
   void ReadTraces(const faultline::scenarios::Traces& from, TracesPlan& to);
   void ReadTransport(const Scenario& from);
+  void ReadRegional(const Scenario& from, sim::Plan& to);
   void ReadSource(const std::string& source, TracesPlan& to);
   void ReadGenerated(const faultline::scenarios::Generated& from, GeneratedPlan& to);
   void ReadExporter(const faultline::scenarios::Exporter& from, ExporterPlan& to);
@@ -89,6 +92,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   to.plan.name = origin_.variant.empty() ? origin_.name : origin_.name + "-" + origin_.variant;
   to.plan.summary = from.summary();
   to.plan.protocol = ProtocolOf(from);
+  to.plan.model_edition = origin_.model_edition;
   ReadCluster(from.cluster(), to.plan);
   ReadRun(from.run(), to);
   const bool has_applications = from.has_traces() && !HasServices(from, origin_.own_input);
@@ -96,8 +100,9 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     Problem("workload", "a scenario has clients (workload) or collectors (traces), not both");
   if (has_applications) {
     ReadTraces(from.traces(), to.traces.emplace());
-    to.traces->topology = ReadTiers(from.traces(), *this, to.plan);
     to.plan.exporter.tcp = ExportsOverTcp(from);
+    to.traces->topology = ReadTiers(from.traces(), *this, to.plan);
+    ReadRegional(from, to.plan);
     // TCP discards a duplicate. A `like` alone does not, since its runs without a loss keep their released digests.
     if (from.traces().transport() == "tcp") to.plan.exporter.duplicate = {};
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
@@ -131,11 +136,23 @@ void Resolver::ReadCluster(const faultline::scenarios::Cluster& from, sim::Plan&
   if (from.has_clients()) ReadLink("cluster.clients", from.clients(), to.client);
   if (from.has_exports()) ReadLink("cluster.exports", from.exports(), to.exporter);
   ReadDisk(from.disk(), to.disk);
-  Read("cluster.clock.offset", from.clock().offset(), core::ParseDuration, to.clock.max_offset);
+  ReadOffset(from.clock().offset(), to.clock);
   Read("cluster.clock.drift", from.clock().drift(), core::ParsePartsPerBillion, to.clock.max_drift_ppb);
   ReadPlainFields(*this, "cluster.clock", from.clock(), {"offset", "drift"}, to.clock);
   // With a larger drift, clock arithmetic would no longer be exact (sim/model/clock.h).
   if (to.clock.max_drift_ppb > 100'000'000) Problem("cluster.clock.drift", "want at most 10%");
+}
+
+// Unlike a wait, an error of a clock may be longer than any run.
+void Resolver::ReadOffset(const std::string& text, sim::ClockPlan& to) {
+  if (text.empty()) return;
+  const absl::StatusOr<Duration> offset = core::ParseDuration(text);
+  if (!offset.ok()) return Problem("cluster.clock.offset", std::string(offset.status().message()));
+  if (*offset > sim::kMostClockError) {
+    return Problem("cluster.clock.offset",
+                   "want at most " + core::FormatDuration(sim::kMostClockError) + ", got \"" + text + "\"");
+  }
+  to.max_offset = *offset;
 }
 
 void Resolver::ReadRegions(const faultline::scenarios::Cluster& from, sim::Plan& to) {
@@ -267,6 +284,24 @@ void Resolver::ReadTransport(const Scenario& from) {
     return Problem("traces.transport", "want \"tcp\" or \"messages\", got \"" + transport + "\"");
   if (!from.cluster().programs().empty())
     Problem("traces.transport", "programs always use the TCP of their simulated kernel");
+}
+
+// The tiers must have been read.
+void Resolver::ReadRegional(const Scenario& from, sim::Plan& to) {
+  const faultline::scenarios::Traces& traces = from.traces();
+  to.regional_exports = traces.exporter().regional() || (!to.tiers.empty() && traces.tiers(0).regional());
+  if (!traces.exporter().regional()) return;
+  const char* const path = "traces.exporter.regional";
+  if (HasPrograms(from)) return Problem(path, "only simulated collectors have regions; these are programs");
+  if (to.regions.empty()) return Problem(path, "the cluster has no regions; add cluster.regions");
+  if (!to.tiers.empty()) {
+    if (to.tiers.front().nodes >= to.regions.size()) return;
+    return Problem(path, absl::StrCat("each region needs a node of the tier \"", to.tiers.front().name,
+                                      "\": want at least ", to.regions.size(), ", got ", to.tiers.front().nodes));
+  }
+  for (const sim::RegionPlan& region : to.regions) {
+    if (region.nodes == 0) Problem(path, "the region \"" + region.name + "\" has no node for its applications");
+  }
 }
 
 // A bare name is an embedded source, or a file or folder next to the scenario file.

@@ -63,6 +63,7 @@ struct ExporterPlan {
   core::Duration give_up{};   // 0: never
   core::Duration deadline{};  // 0: none
   bool one_endpoint = false;
+  bool regional = false;
 };
 
 struct TracesPlan {
@@ -86,6 +87,7 @@ struct Origin {
   bool built_in = false;               // the files of its programs are embedded too
   std::uint32_t kernel_edition = 0;    // that a seed file names for its programs; 0: the newest
   std::shared_ptr<const Pack> pack{};  // it takes the place of all real files
+  std::uint32_t model_edition = sim::kModelEdition;  // a seed file may name an earlier one
 };
 
 // The default of run.settle.

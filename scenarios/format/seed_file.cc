@@ -353,6 +353,7 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   file.set_exports_over_tcp(scenario.plan.exporter.tcp);
   file.set_awaits_late_spans(scenario.plan.awaits_late_spans && scenario.plan.max_dropped.has_value());
   file.set_follows_progress(scenario.plan.follows_progress);
+  if (scenario.plan.model_edition > sim::kFirstModelEdition) file.set_model(scenario.plan.model_edition);
   file.set_needs_effect(!report.violation && std::ranges::any_of(report.demands, [](const sim::Demand& demand) {
     return demand.kind == sim::Demand::Kind::kFaultEffect && demand.subject.empty() && demand.met == 0;
   }));
@@ -480,7 +481,10 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
                       .folder = ScenarioFolderOf(proto, file),
                       .own_input = !proto.input().empty(),
                       .kernel_edition = std::max(proto.platform().kernel(), 1U),
-                      .pack = std::move(pack)};
+                      .pack = std::move(pack),
+                      .model_edition = std::max(proto.model(), sim::kFirstModelEdition)};
+  if (origin.model_edition > sim::kModelEdition)
+    return absl::InvalidArgumentError(where.Error("model", "this edition is newer than this program"));
   if (origin.kernel_edition > sim::programs::kKernelEdition)
     return absl::InvalidArgumentError(where.Error("platform.kernel", "this edition is newer than this program"));
   // A file from before 0.4.0 keeps its course.

@@ -8,6 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/tier_block.h"
+#include "sim/model/tcp_timeouts.h"
+#include "sim/time_bounds.h"
 
 namespace scenarios {
 namespace {
@@ -280,6 +282,24 @@ void AddFarLinks(const tiers::Tier& tier, sim::Plan& plan) {
   }
 }
 
+// Exporters with the same receivers share their link, so the first of them decides whether it is kept.
+void AddKeptLinks(const tiers::Tier& tier, sim::Plan& plan) {
+  std::set<std::uint32_t> seen;
+  for (const tiers::ExporterConfig& exporter : tier.exporters) {
+    if (seen.insert(exporter.receivers.first).second && exporter.queue.transport == tiers::Transport::kGrpc)
+      plan.kept_links.push_back(
+          {tier.nodes.first, tier.nodes.count, exporter.receivers.first, exporter.receivers.count});
+  }
+}
+
+// A timer that doubles waits as long as it has waited so far. Only the fault phase silences a link without losses, but
+// a recording may lengthen that phase.
+core::Duration LongestSilence(const faultline::scenarios::Traces& traces, const sim::Plan& plan) {
+  if (plan.kept_links.empty()) return {};
+  const bool is_bounded = !sim::IsLossy(plan.exporter) && traces.source().empty();
+  return RoundTripOfExport(plan) + (is_bounded ? std::min(plan.storm, sim::tcp::kMostTimeout) : sim::tcp::kMostTimeout);
+}
+
 // The tiers after `place` must already be connected.
 void AddExporter(const TierText::Exporter& from, const Block& block, std::size_t place,
                  const faultline::scenarios::Traces& traces, tiers::Topology& topology) {
@@ -342,7 +362,6 @@ void CheckTopology(const tiers::Topology& topology, FieldReader& reader) {
     decided = decided || tier.decides();
     for (const tiers::ExporterConfig& exporter : tier.exporters) reached.insert(exporter.receivers.first);
   }
-  if (!reached.contains(topology.backend.first)) reader.Problem("traces.tiers", "no tier exports to the backend");
 }
 
 }  // namespace
@@ -379,7 +398,14 @@ std::shared_ptr<const tiers::Topology> ReadTiers(const faultline::scenarios::Tra
   const auto transport = first.max_recv_msg_size_mib() > 0 ? tiers::Transport::kGrpc : tiers::Transport::kHttp;
   topology->tiers.front().max_export_bytes =
       SizeLimit(transport, first.max_recv_msg_size_mib(), first.max_request_body_size());
+  if (plan.exporter.tcp && plan.model_edition > sim::kFirstModelEdition) {
+    for (const tiers::Tier& tier : topology->tiers) AddKeptLinks(tier, plan);
+    const tiers::Nodes& entries = topology->tiers.front().nodes;
+    if (transport == tiers::Transport::kGrpc)
+      plan.kept_links.push_back({next, UINT32_MAX - next, entries.first, entries.count});
+  }
   topology->longest_outage = plan.storm;
+  topology->longest_silence = LongestSilence(traces, plan);
   if (reader.status().ok()) CheckTopology(*topology, reader);  // a wrong endpoint would be reported twice
   return topology;
 }

@@ -169,7 +169,9 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       first_application_(plan.tiers.empty() ? members : plan.tiers.back().first + plan.tiers.back().nodes),
       packets_(endpoints_ <= kMostCountedByLink ? std::size_t{endpoints_} * endpoints_ : endpoints_),
       calls_(nodes - members),
-      far_links_(plan.far_links) {
+      far_links_(plan.far_links),
+      probes_tail_(plan.model_edition > kFirstModelEdition),
+      kept_links_(plan.kept_links) {
   if (plan.programs) {
     resets_.resize(nodes);
     if (plan.programs->machines.size() > members) first_client_ = programs::FirstClientOf(plan);
@@ -243,7 +245,7 @@ Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, C
     CallChooser renamed(chooser, first_application_, from, to);
     Decide<core::Chooser>(PlanOf(from, to), from, to, now, renamed, effects, size, fate);
     fate.is_unlucky = false;  // no export waits for a call
-  } else {
+  } else if (core::Usually(silences_.empty()) || !WaitsInSilence(from, to, now, size, fate)) {
     Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
     if (core::Rarely(PlanOf(from, to).tcp || timeout_of_next_.has_value())) KeepIfLost(from, to, now, size, fate);
   }

@@ -64,7 +64,7 @@ struct Fate {
   std::uint32_t number = 0;    // its sequence number on its link
   core::Duration queued{};     // the part of each delay that was spent at the sender
   HeaderDamage headers{};
-  bool is_unlucky = false;  // the link itself lost it by chance, and TCP may yet repeat it
+  bool is_unlucky = false;  // the link lost it by chance, or it waits behind a lost one; TCP may yet deliver it
 };
 
 // A set of directed links, defined by their ends.
@@ -247,6 +247,9 @@ class Network {
   // The process at this endpoint has ended, so TCP repeats no more packets from or to it.
   void CloseConnections(std::uint32_t endpoint);
 
+  // Until when a kept connection holds back the exports or answers on this link. In the past: it holds back none.
+  [[nodiscard]] core::TrueTime SilentUntil(std::uint32_t from, std::uint32_t to) const;
+
   // Whether Retransmit and Arrive must be called.
   bool watches_arrivals() const { return watches_arrivals_; }
   struct Retransmission {
@@ -331,7 +334,7 @@ class Network {
     core::List<core::TrueTime> leaving;  // when each of the last `queue` packets leaves, a ring
     std::uint32_t oldest = 0;            // index in the ring
   };
-  // A lost packet that TCP will send again.
+  // A packet that TCP will send later: it was lost, or it waits behind a lost one.
   struct Segment {
     std::uint64_t size = 0;
     std::uint32_t message = 0;  // its type
@@ -339,6 +342,13 @@ class Network {
     int retries = 0;
     bool is_orphan = false;                     // its connection has ended
     std::optional<std::uint32_t> arrives_as{};  // the number of the copy that got through
+    bool is_kept = false;                       // its connection outlasts its request
+    bool was_sent = true;
+  };
+  // One direction of a kept connection that sends nothing new until a lost segment is through.
+  struct Silence {
+    std::uint32_t segment = 0;  // its first number
+    core::TrueTime until{};     // when its next repetition would be acknowledged
   };
   // Up to this many endpoints, each link numbers its own packets, so an extra packet on one link does not affect the
   // others. With more endpoints the table would not fit in a cache, so packets are numbered per sender.
@@ -373,6 +383,10 @@ class Network {
   [[nodiscard]] core::Duration RetransmissionTimeout(std::uint32_t from, std::uint32_t to, int retries) const;
   bool GetsThrough(const Fate& fate);
   void KeepIfLost(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size, Fate& fate);
+  [[nodiscard]] bool IsKept(std::uint32_t from, std::uint32_t to) const;
+  bool WaitsInSilence(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size, Fate& fate);
+  Retransmission SendAgain(std::uint32_t from, std::uint32_t to, std::uint32_t number, Segment& segment,
+                           core::TrueTime now, core::Chooser& chooser, std::vector<std::uint64_t>& effects);
   void CloseConnection(std::uint32_t a, std::uint32_t b);
 
   [[gnu::noinline]] void AddStates(std::uint32_t from);
@@ -429,6 +443,9 @@ class Network {
   std::vector<FarLink> far_links_;
   core::Map<std::array<std::uint32_t, 3>, Segment> unacknowledged_;  // by sender, receiver and first number
   bool watches_arrivals_ = false;
+  bool probes_tail_ = true;  // false in the first edition of the model
+  std::vector<KeptLink> kept_links_;
+  core::Map<std::array<std::uint32_t, 2>, Silence> silences_;  // by sender and receiver
 };
 
 }  // namespace sim

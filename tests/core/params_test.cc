@@ -42,7 +42,7 @@ TEST(Params, RangesHaveTheSmallerEndFirst) {
   EXPECT_EQ(*ParseBetween("5ms"), (Between{5ms, 5ms}));
   EXPECT_EQ(*ParseBetween("1ms..10ms"), (Between{1ms, 10ms}));
   EXPECT_EQ(Refusal(ParseBetween("fast").status()),
-            "want \"5ms\" or \"1ms..10ms\" (units ns, us, ms, s, m, h), got \"fast\"");
+            "want \"5ms\" or \"1ms..10ms\" (units ns, us, ms, s, m, h, d, y), got \"fast\"");
   EXPECT_EQ(Refusal(ParseBetween("10ms..1ms").status()),
             "want the smaller end first, as in \"1ms..10ms\", got \"10ms..1ms\"");
 }

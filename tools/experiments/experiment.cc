@@ -53,12 +53,28 @@ absl::StatusOr<std::vector<tracing::RecordedExport>> ReadInput(const scenarios::
 }
 
 collector::ExporterConfig ExporterOf(const scenarios::ExporterPlan& e) {
-  return {e.schedule_delay, e.max_batch, e.max_queue, e.timeout,     e.initial_backoff,
-          e.max_backoff,    e.give_up,   e.deadline,  e.one_endpoint};
+  return {e.schedule_delay, e.max_batch, e.max_queue, e.timeout,      e.initial_backoff,
+          e.max_backoff,    e.give_up,   e.deadline,  e.one_endpoint, e.regional};
 }
 
-std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPlan& plan,
+// Members fill the regions in order, and the nodes of a tier are assigned to them round-robin (sim/model/network.h).
+std::vector<collector::Home> HomesOf(const sim::Plan& plan) {
+  std::vector<collector::Home> homes;
+  const auto regions = static_cast<std::uint32_t>(plan.regions.size());
+  for (std::uint32_t region = 0, member = 0; region < regions; member += plan.regions[region++].nodes) {
+    if (plan.tiers.empty()) {
+      homes.push_back({member, plan.regions[region].nodes});
+    } else {
+      const sim::TierPlan& tier = plan.tiers.front();
+      homes.push_back({tier.first + region, (tier.nodes + regions - 1 - region) / regions, regions});
+    }
+  }
+  return homes;
+}
+
+std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::LoadedScenario& scenario,
                                                       std::vector<tracing::RecordedExport> recorded) {
+  const scenarios::TracesPlan& plan = *scenario.traces;
   const scenarios::GeneratedPlan& g = plan.generated;
   auto traffic = std::make_shared<collector::Traffic>();
   traffic->recorded = std::move(recorded);
@@ -72,6 +88,7 @@ std::shared_ptr<const collector::Traffic> MakeTraffic(const scenarios::TracesPla
                       first.has_service};
   }
   traffic->exporter = ExporterOf(plan.exporter);
+  if (plan.exporter.regional) traffic->homes = HomesOf(scenario.plan);
   return traffic;
 }
 
@@ -122,7 +139,7 @@ scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t
 
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
   Experiment experiment;
-  if (scenario.traces) experiment.traffic = MakeTraffic(*scenario.traces, std::move(recorded));
+  if (scenario.traces) experiment.traffic = MakeTraffic(scenario, std::move(recorded));
   experiment.protocol = FindProtocol(scenario.plan.protocol);
   experiment.own_input = own_input;
   experiment.inputs = scenarios::InputsOfPrograms(scenario);

@@ -188,7 +188,7 @@ std::optional<std::uint64_t> ParseQuantity(std::string text) {
 std::optional<core::Duration> ParseGoDuration(const std::string& text) {
   constexpr const char* kDigits = "0123456789.";
   constexpr core::Duration kLongest = std::chrono::hours(24 * 3650);
-  if (text.empty() || text.size() > 100 || text.find(' ') != std::string::npos) return std::nullopt;
+  if (text.empty() || text.size() > 100 || text.find_first_of(" dy") != std::string::npos) return std::nullopt;
   core::Duration sum{};
   for (std::string rest = absl::StrReplaceAll(text, {{"µ", "u"}, {"μ", "u"}}); !rest.empty();) {
     const std::size_t end = rest.find_first_of(kDigits, rest.find_first_not_of(kDigits));

@@ -96,7 +96,7 @@ struct TierTally::State {
     for (std::uint32_t at = 0; at < ledger.index().size(); ++at) {
       const std::uint32_t trace = ledger.index().TraceOf(at);
       if (const Ledger::Span* span = ledger.spans.Peek(at))
-        fates.Set(trace, fates[trace] | bit(span->FateAt(facts::kBackend)));
+        fates.Set(trace, fates[trace] | bit(span->FateAt(topology.MainDestination())));
     }
     counts.undecided = undecided_since.Count();
     fates.ForEach([&](std::uint32_t trace, std::uint64_t met) {
@@ -142,7 +142,8 @@ void TierTally::On(core::NodeId node, const Fact& fact, core::TrueTime now, cons
 sim::TierCounts TierTally::Counts(const invariants::SpanLedger& ledger) const {
   sim::TierCounts counts;
   counts.decides = state_->deciders.count > 0;
-  counts.destinations.push_back(state_->CountSpans(ledger, "backend", facts::kBackend));
+  if (state_->topology.MainDestination() == facts::kBackend)
+    counts.destinations.push_back(state_->CountSpans(ledger, "backend", facts::kBackend));
   for (const collector::tiers::Tier& tier : state_->topology.tiers) {
     counts.tiers.push_back({tier.name, tier.nodes.first, tier.nodes.count});
     if (tier.store) counts.destinations.push_back(state_->CountSpans(ledger, tier.name, tier.store->destination));

@@ -122,8 +122,12 @@ class Witness::Accounts {
     const auto is_empty = [&](std::uint32_t recorded) { return traffic_.recorded[recorded].batch.spans().empty(); };
     if (std::ranges::any_of(assignment_.recorded[number], is_empty)) return;
     const auto& [topology, nodes, entries, regions, has_service] = traffic_.tiers;
-    const tiers::Nodes collectors =
+    tiers::Nodes collectors =
         topology ? tiers::Nodes{backend_ + number % regions, entries, regions} : tiers::Nodes{0, backend_};
+    if (!traffic_.homes.empty()) {
+      const collector::Home& home = traffic_.homes[number % traffic_.homes.size()];
+      collectors = {home.first, home.count, home.step};
+    }
     const bool fails_over = collectors.count > 1 && !has_service && !(topology && traffic_.exporter.one_endpoint);
     account.sdk.emplace(traffic_.exporter, SdkAccount::Role{collectors, is_service, fails_over});
   }

@@ -62,7 +62,7 @@ core::Duration TimeToDrain(const Topology& topology) {
 }
 
 core::Duration LongestTransit(const Topology& topology) {
-  core::Duration sum = TimeToDrain(topology) + TimeToReconnect(topology.longest_outage);
+  core::Duration sum = TimeToDrain(topology) + topology.longest_silence + TimeToReconnect(topology.longest_outage);
   for (const Tier& tier : topology.tiers) {
     if (tier.tail_sampling) sum += 2 * kSamplerTick * (tier.hands_over() ? 2 : 1);
     if (tier.hands_over()) sum += TimeToReachOwner(tier);

@@ -296,9 +296,15 @@ struct Tier {
 struct Topology {
   Nodes backend;
   std::vector<Tier> tiers;
-  core::Duration longest_outage{};  // of a receiver; it bounds gRPC's back-off
+  core::Duration longest_outage{};   // of a receiver; it bounds gRPC's back-off
+  core::Duration longest_silence{};  // of a kept connection, once its link works again
 
   std::uint32_t nodes() const { return tiers.back().nodes.first + tiers.back().nodes.count - backend.count; }
+  // The destination whose spans a report counts: the backend, or the first store if no tier exports to the backend.
+  [[nodiscard]] facts::Destinations MainDestination() const {
+    const unsigned all = tiers.front().destinations;
+    return static_cast<facts::Destinations>(all & -all);
+  }
 };
 
 // The tiers' share of one timeout in `settle: "20 timeouts"`. The length of a saved run depends on it.
