@@ -431,10 +431,9 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
 void AimFault(const Plan& plan, ActiveFault& active, Physics& physics, core::Chooser& chooser) {
   ReadParameters(active, physics);
   if (!active.has_victims && (!plan.windows || !active.window.targets.empty())) {
-    active.window.nodes.clear();
     FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
     const std::vector<std::string>& targets = plan.windows ? active.window.targets : plan.faults[active.place].targets;
-    for (const std::string& target : targets) AddVictims(target, plan.services, scope);
+    ChooseVictims(targets, plan, scope);
     if (targets.empty()) AddVictims(FaultKinds()[active.kind]->targets, scope);
   }
   if (const std::optional<std::string_view> place = PlaceOf(*FaultKinds()[active.kind], active.window.params)) {

@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
+#include "sim/region_notes.h"
 
 namespace sim {
 namespace {
@@ -99,8 +100,9 @@ std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine) {
   if (plan.windows) return notes;  // a seed file has the faults as they happened
   std::vector<WindowCounts> counts(std::min<std::size_t>(plan.faults.size(), plan.typed_faults));
   for (const ActiveFault& active : engine.windows()) {
-    if (active.place < counts.size() && active.HasCome(engine.physics().now))
-      CountWindow(active, plan, engine.physics(), counts[active.place]);
+    if (active.place >= counts.size() || !active.HasCome(engine.physics().now)) continue;
+    CountWindow(active, plan, engine.physics(), counts[active.place]);
+    NoteCutRegion(plan, active, engine.physics(), notes);
   }
   for (std::size_t place = 0; place < counts.size(); ++place) NoteFault(plan, place, counts[place], engine, notes);
   NoteSpared(plan, counts, engine.physics(), notes);

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -58,42 +59,42 @@ void AddCurrentLeader(FaultScope& scope) {
 }
 void AddTrigger(FaultScope& scope) { AddOrAny(scope.active.trigger, scope); }
 void AddVoter(FaultScope& scope) { AddOrAny(scope.physics.roles.voter, scope); }
-void AddAny(FaultScope& scope) { AddSome(1, Members(scope), scope); }
 void AddAll(FaultScope& scope) { AddSome(scope.physics.members, Members(scope), scope); }
 
-// Adds one member that satisfies `is`, or a random member if none does.
+// The members that satisfy `is`, or all if none does.
 template <class Is>
-void AddOneThat(Is&& is, FaultScope& scope) {
+core::List<Node> MembersThat(Is&& is, const FaultScope& scope) {
   core::List<Node> some;
   for (const Node node : Members(scope)) {
     if (is(node)) some.push_back(node);
   }
-  if (some.empty()) return AddAny(scope);
-  AddSome(1, some, scope);
+  return some.empty() ? Members(scope) : some;
 }
 
 bool Follows(Node node, const FaultScope& scope) {
   if (std::ranges::count(scope.physics.roles.roleless, node) > 0) return false;
   return scope.physics.processes[node].up() && scope.physics.roles.leader != node;
 }
-void AddFollower(FaultScope& scope) {
-  AddOneThat([&](Node node) { return Follows(node, scope); }, scope);
+core::List<Node> Followers(const FaultScope& scope) {
+  return MembersThat([&](Node node) { return Follows(node, scope); }, scope);
+}
+core::List<Node> Candidates(const FaultScope& scope) {
+  return MembersThat([&](Node node) { return scope.physics.roles.candidate[node] != 0; }, scope);
+}
+core::List<Node> InDoubt(const FaultScope& scope) {
+  return MembersThat([&](Node node) { return scope.physics.roles.in_doubt[node] != 0; }, scope);
 }
 
-void AddFlagged(const std::vector<std::uint8_t>& flags, FaultScope& scope) {
-  AddOneThat([&](Node node) { return flags[node] != 0; }, scope);
-}
-void AddCandidate(FaultScope& scope) { AddFlagged(scope.physics.roles.candidate, scope); }
-void AddInDoubt(FaultScope& scope) { AddFlagged(scope.physics.roles.in_doubt, scope); }
-
-// The most lagging follower: a leader needs it last, and an election hurts it most.
-void AddShortestLog(FaultScope& scope) {
+// The most lagging followers that are no victims yet: a leader needs them last, and an election hurts them most.
+core::List<Node> ShortestLogs(const FaultScope& scope) {
   const Roles& roles = scope.physics.roles;
   std::optional<std::uint64_t> least;
   for (const Node node : Members(scope)) {
-    if (Follows(node, scope)) least = std::min(least.value_or(roles.log_length[node]), roles.log_length[node]);
+    if (Follows(node, scope) && !scope.IsVictim(node))
+      least = std::min(least.value_or(roles.log_length[node]), roles.log_length[node]);
   }
-  AddOneThat([&](Node node) { return Follows(node, scope) && roles.log_length[node] == least; }, scope);
+  return MembersThat([&](Node node) { return Follows(node, scope) && (!least || roles.log_length[node] == least); },
+                     scope);
 }
 
 // All members of one region. Without regions, AddZone uses a contiguous third of the cluster.
@@ -102,12 +103,15 @@ void AddRegion(std::uint32_t region, FaultScope& scope) {
     if (scope.physics.network.region(node) == region) Add(node, scope);
   }
 }
+void AddZoneOf(Node node, FaultScope& scope) {
+  if (!scope.physics.zones.empty()) return AddRegion(scope.physics.network.region(node), scope);
+  const std::uint32_t members = scope.physics.members;
+  for (Node i = 0; i < std::max(1u, members / 3); ++i) Add((node + i) % members, scope);
+}
 void AddZone(FaultScope& scope) {
   const std::size_t zones = scope.physics.zones.size();
   if (zones > 0) return AddRegion(static_cast<std::uint32_t>(scope.Draw(zones)), scope);
-  const std::uint32_t members = scope.physics.members;
-  const auto first = static_cast<Node>(scope.Draw(members));
-  for (Node i = 0; i < std::max(1u, members / 3); ++i) Add((first + i) % members, scope);
+  AddZoneOf(static_cast<Node>(scope.Draw(scope.physics.members)), scope);
 }
 
 void AddMinority(FaultScope& scope) {
@@ -121,34 +125,38 @@ void AddMajority(FaultScope& scope) {
   AddSome(least + scope.Draw(members - least + 1), Members(scope), scope);
 }
 
-void AddApplication(FaultScope& scope) {
+core::List<Node> Applications(const FaultScope& scope) {
   core::List<Node> applications;
   for (auto node = scope.physics.first_application(); node < scope.physics.processes.size(); ++node)
     applications.push_back(node);
-  AddSome(1, applications, scope);
+  return applications;
 }
+
+constexpr std::string_view kAnyZone = "zone";
 
 struct RoleTarget {
   Target target;
-  void (*add)(FaultScope&);
+  void (*add)(FaultScope&);                               // null: it adds one node of `pool`
+  core::List<Node> (*pool)(const FaultScope&) = nullptr;  // from which a repetition draws one more victim
 };
 constexpr std::array kRoleTargets{
     RoleTarget{{"all", "every member of the cluster"}, AddAll},
-    RoleTarget{{"any", "one random member"}, AddAny},
-    RoleTarget{{"application", "one random application"}, AddApplication},
+    RoleTarget{{"any", "one random member"}, nullptr, Members},
+    RoleTarget{{"application", "one random application"}, nullptr, Applications},
     RoleTarget{{"backend", "every node of the backend that receives the traces; the same as all"}, AddAll},
-    RoleTarget{{"candidate", "a member that has voted for itself in its current epoch"}, AddCandidate},
+    RoleTarget{{"candidate", "a member that has voted for itself in its current epoch"}, nullptr, Candidates},
     RoleTarget{{kCurrentLeader, "the leader; the fault moves to each new leader elected during the window"},
                AddCurrentLeader},
-    RoleTarget{{"follower", "a member that is up and is not the leader"}, AddFollower},
-    RoleTarget{{"in_doubt", "a member bound by a promise whose outcome it does not know"}, AddInDoubt},
+    RoleTarget{{"follower", "a member that is up and is not the leader"}, nullptr, Followers},
+    RoleTarget{{"in_doubt", "a member bound by a promise whose outcome it does not know"}, nullptr, InDoubt},
     RoleTarget{{"leader", "the member elected last, unless it has stepped down or crashed"}, AddLeader},
-    RoleTarget{{"majority", "a random majority of the members"}, AddMajority},
-    RoleTarget{{"minority", "a random minority of the members, at least one"}, AddMinority},
-    RoleTarget{{"shortest_log", "the follower with the shortest log, among those that are up"}, AddShortestLog},
+    RoleTarget{{"majority", "a random majority of the members"}, AddMajority, Members},
+    RoleTarget{{"minority", "a random minority of the members, at least one"}, AddMinority, Members},
+    RoleTarget{{"shortest_log", "the follower with the shortest log, among those that are up"}, nullptr, ShortestLogs},
     RoleTarget{{"trigger", "the node that announced the fact of `when`, or received its message"}, AddTrigger},
     RoleTarget{{"voter", "the last member that voted for another member"}, AddVoter},
-    RoleTarget{{"zone", "all members of a random region; without regions, a contiguous third of the cluster"}, AddZone},
+    RoleTarget{{kAnyZone, "all members of a random region; without regions, a contiguous third of the cluster"},
+               AddZone},
 };
 
 constexpr std::string_view kZone = "zone:";
@@ -193,6 +201,27 @@ const RoleTarget* FindRole(std::string_view name) {
   const auto* found = std::find_if(kRoleTargets.begin(), kRoleTargets.end(),
                                    [&](const RoleTarget& role) { return role.target.name == name; });
   return found == kRoleTargets.end() ? nullptr : found;
+}
+
+// The nodes among which the target draws. Empty: it draws no single nodes.
+core::List<Node> PoolOf(std::string_view target, const FaultScope& scope) {
+  if (target.starts_with(kTier))
+    return target.ends_with(kAnyOfTier) ? TierNodes(target, scope.physics.tiers) : core::List<Node>{};
+  if (const std::optional<std::string> state = StateOfTarget(target)) {
+    const std::vector<OwnStates::OfNode>& nodes = scope.physics.own_states.nodes;
+    return MembersThat([&](Node node) { return !nodes.empty() && nodes[node].state == *state; }, scope);
+  }
+  const RoleTarget* role = FindRole(target);
+  return role != nullptr && role->pool != nullptr ? role->pool(scope) : core::List<Node>{};
+}
+
+// Draws again for a target that has added no victim, among the nodes that are left.
+void AddAnother(std::string_view target, FaultScope& scope) {
+  core::List<Node> left = target == kAnyZone ? Members(scope) : PoolOf(target, scope);
+  core::EraseIf(left, [&](Node node) { return scope.IsVictim(node); });
+  if (left.empty()) return;
+  const Node node = left[scope.Draw(left.size())];
+  target == kAnyZone ? AddZoneOf(node, scope) : Add(node, scope);
 }
 
 }  // namespace
@@ -274,15 +303,12 @@ void AddVictims(std::string_view target, FaultScope& scope) {
   if (target.starts_with(kZone)) {
     return AddRegion(*RegionOf(target.substr(kZone.size()), scope.physics.zones), scope);
   }
-  if (target.starts_with(kTier)) {
+  if (target.starts_with(kTier) && !target.ends_with(kAnyOfTier)) {
     const core::List<Node> nodes = TierNodes(target, scope.physics.tiers);
-    return AddSome(target.ends_with(kAnyOfTier) ? 1 : nodes.size(), nodes, scope);
+    return AddSome(nodes.size(), nodes, scope);
   }
-  if (const std::optional<std::string> state = StateOfTarget(target)) {
-    const std::vector<OwnStates::OfNode>& nodes = scope.physics.own_states.nodes;
-    return AddOneThat([&](Node node) { return !nodes.empty() && nodes[node].state == *state; }, scope);
-  }
-  if (const RoleTarget* role = FindRole(target)) role->add(scope);
+  if (const RoleTarget* role = FindRole(target); role != nullptr && role->add != nullptr) return role->add(scope);
+  AddSome(1, PoolOf(target, scope), scope);
 }
 
 void AddVictims(std::string_view target, const std::vector<std::string>& services, FaultScope& scope) {
@@ -290,6 +316,32 @@ void AddVictims(std::string_view target, const std::vector<std::string>& service
   if (!service) return AddVictims(target, scope);
   for (Node node = 0; node < services.size(); ++node) {
     if (services[node] == *service) Add(node, scope);
+  }
+}
+
+// Each target first draws as if it were alone, and only a collision costs another draw. So a window without one has the
+// victims that it had in the first edition of the model.
+void ChooseVictims(const std::vector<std::string>& targets, const Plan& plan, FaultScope& scope) {
+  core::List<core::NodeId>& victims = scope.active.window.nodes;
+  victims.clear();
+  if (targets.size() == 1) return AddVictims(targets.front(), plan.services, scope);
+  std::vector<core::List<core::NodeId>> chosen;
+  std::vector<bool> is_drawn;
+  std::set<core::NodeId> taken;
+  for (const std::string& target : targets) {
+    AddVictims(target, plan.services, scope);
+    chosen.push_back(std::exchange(victims, {}));
+    is_drawn.push_back(target == kAnyZone || !PoolOf(target, scope).empty());
+    if (!is_drawn.back()) taken.insert(chosen.back().begin(), chosen.back().end());
+  }
+  for (const core::List<core::NodeId>& nodes : chosen) {
+    for (const core::NodeId node : nodes) Add(core::Number(node), scope);
+  }
+  if (plan.model_edition == kFirstModelEdition) return;
+  for (std::size_t place = 0; place < targets.size(); ++place) {
+    const std::size_t before = taken.size();
+    if (is_drawn[place]) taken.insert(chosen[place].begin(), chosen[place].end());
+    if (is_drawn[place] && taken.size() == before) AddAnother(targets[place], scope);
   }
 }
 

@@ -45,6 +45,9 @@ std::optional<std::string> StateOfTarget(std::string_view target);
 void AddVictims(std::string_view target, FaultScope& scope);
 // The same for a target that may name one of Plan::services.
 void AddVictims(std::string_view target, const std::vector<std::string>& services, FaultScope& scope);
+// Replaces the window's victims. A target that draws among several nodes adds a victim while one is left, so two
+// "follower" are two followers.
+void ChooseVictims(const std::vector<std::string>& targets, const Plan& plan, FaultScope& scope);
 // The other ends of the victims' links, never empty. A role is given to a node other than the victims, if it can be.
 core::List<core::NodeId> OthersAt(std::string_view place, const std::vector<std::string>& services, FaultScope& scope);
 

@@ -38,6 +38,8 @@ constexpr int kMostFaults = 1000;
 constexpr int kMostParameters = 100;
 constexpr std::size_t kMostTargets = 1000;
 constexpr std::uint64_t kMostWindows = 100'000;  // per fault
+constexpr Duration kDefaultStorm = 30s;
+constexpr const char* kDefaultLength = "1s";  // of a window
 
 std::string FileStem(const std::string& path) {
   std::string stem = std::filesystem::path(path).stem().string();
@@ -407,7 +409,7 @@ void Resolver::ReadEnd(const std::string& path, const std::string& text, Duratio
 void Resolver::ReadFault(int number, const faultline::scenarios::Fault& from, const sim::Plan& plan,
                          sim::FaultPlan& to) {
   const std::string path = Element("faults", number);
-  to.lasts = *ParseLatency("1s");
+  to.lasts = *ParseLatency(kDefaultLength);
   ReadPlainFields(*this, path, from, {}, to);
   if (to.kind.empty()) Problem(path + ".kind", "name one of `" + ProgramName() + " list faults`");
   if (from.at().empty() == (from.every().empty() && from.when().empty()))
@@ -431,9 +433,9 @@ void Resolver::ReadSign(const std::string& path, std::vector<core::Parameter>& p
 }
 
 void Resolver::CheckWindows(const std::string& path, const sim::Plan& plan, const sim::FaultPlan& fault) {
-  if (fault.at && *fault.at > plan.storm) {
+  if (fault.at && *fault.at > plan.storm && *fault.at <= kLongest) {
     Problem(path + ".at", core::FormatDuration(*fault.at) + " is after the fault phase, which lasts " +
-                              core::FormatDuration(plan.storm));
+                              core::FormatDuration(plan.storm) + "; lengthen run.duration, or leave it out");
   }
   if (fault.every) CheckWindowCount(path + ".every", plan.storm, *fault.every);
 }
@@ -461,7 +463,7 @@ void Resolver::ReadParameters(const std::string& path, const List& from, std::ve
 
 void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to) {
   constexpr std::uint64_t kMostEvents = 1'000'000'000'000;
-  to.plan.storm = 30s;
+  to.plan.storm = kDefaultStorm;
   to.plan.settle = 10s;
   ReadPlainFields(*this, "run", from,
                   {"duration", "settle", "seed", "seeds", "core", "order", "max_calls", "first_start"}, to.plan,
@@ -571,9 +573,28 @@ std::vector<std::string> BuiltInScenarios() {
   return names;
 }
 
+// A fault that begins after the default fault phase lengthens it, to the end of the last window with an `at`. The
+// length becomes a field, so that swarms, seed files and the shrinker see it.
+void MakeRoomForLateFaults(Scenario& scenario) {
+  if (!scenario.run().duration().empty()) return;
+  Duration last_begin{}, last_end{};
+  for (const faultline::scenarios::Fault& fault : scenario.faults()) {
+    const absl::StatusOr<Duration> at = core::ParseDuration(fault.at());
+    if (!at.ok()) continue;
+    const Duration begin = std::min(*at, FieldReader::kLongest);
+    const Duration lasts =
+        ParseLatency(fault.lasts().empty() ? kDefaultLength : fault.lasts()).value_or(sim::Latency{}).Longest();
+    last_begin = std::max(last_begin, begin);
+    last_end = std::max(last_end, begin + std::min(lasts, FieldReader::kLongest));
+  }
+  if (last_begin > kDefaultStorm)
+    scenario.mutable_run()->set_duration(core::FormatDuration(std::min(last_end, FieldReader::kLongest)));
+}
+
 // Fills `to` with the valid fields even if others have errors.
 absl::Status ResolveInto(Scenario proto, Locations where, const Origin& origin, const std::string& prefix,
                          LoadedScenario& to) {
+  MakeRoomForLateFaults(proto);
   Resolver resolver(where, origin, prefix);
   resolver.Resolve(proto, to);
   ReadPrograms(proto, origin, resolver, to);

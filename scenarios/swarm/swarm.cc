@@ -564,7 +564,8 @@ void Swarm::DrawRun() {
   const bool is_fixed =
       !run.settle().empty() && run.settle() != kSettleUntilDone && !run.settle().starts_with(kSettleAtLeast);
   if (given_.swarm().explore() && is_fixed) run.set_settle(std::string(kSettleAtLeast) + run.settle());
-  if (run.core().empty()) run.set_core(quorum ? "quorum" : "all");
+  // A quorum may leave out a whole region, whose applications then know no node.
+  if (run.core().empty()) run.set_core(quorum && !given_.traces().exporter().regional() ? "quorum" : "all");
   if (run.order().empty() && order == 2) run.set_order("random");
   if (run.order().empty() && order == 3) run.set_order("pct " + std::to_string(depth));
   if (run.quantum().empty() && !run.order().empty() && coarse) run.set_quantum(core::FormatDuration(quantum));

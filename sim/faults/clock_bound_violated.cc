@@ -32,7 +32,7 @@ const FaultKind clock_bound_violated{
     .name = "clock_bound_violated",
     .summary = "the victims' wall clock bounds do not contain true time; effects: wrong bounds that were read",
     .targets = "any",
-    .parameters = {{"by", Form::kDuration, "1ms..1s", "distance between the bounds and true time", "0s..24h",
+    .parameters = {{"by", Form::kDuration, "1ms..1s", "distance between the bounds and true time", "0s..50y",
                     "1us..10s"}},
     .begin = Begin,
     .end = End,

@@ -37,7 +37,7 @@ const FaultKind clock_step{
     .summary = "the victims' wall clocks jump, and the jump is undone when the window ends; effects: jumps",
     .targets = "any",
     .parameters = {{"by", Form::kDuration, "11ms..288s",
-                    "size of the jump; a sign, as in -1h, sets the direction; the default is Jepsen's range", "0s..24h",
+                    "size of the jump; a sign, as in -1h, sets the direction; the default is Jepsen's range", "0s..50y",
                     "11ms..288s"},
                    {"direction", Form::kWord, "either", "forward, back, or either at random", "either|forward|back"}},
     .begin = Begin,

@@ -51,7 +51,7 @@ const FaultKind clock_strobe{
     .summary = "the victims' wall clocks flip back and forth; effects: flips",
     .targets = "any",
     .parameters = {{"delta", Form::kDuration, "4ms..262s", "size of a flip, forward or back; drawn once per victim",
-                    "0s..24h", "4ms..262s"},
+                    "0s..50y", "4ms..262s"},
                    {"period", Form::kDuration, "1ms..1s", "time between flips; drawn once per window", "1ms..1h",
                     "1ms..1s"}},
     .begin = Begin,

@@ -9,6 +9,7 @@
 #include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
+#include "sim/fault.h"
 #include "sim/time_bounds.h"
 #include "tools/experiments/experiment.h"
 
@@ -37,6 +38,21 @@ std::vector<sim::Caveat> CaveatsOfClients(const sim::Plan& plan, const core::Nee
   return caveats;
 }
 
+// The cluster owes its service as a whole, but a regional application knows only some of its nodes.
+std::vector<sim::Caveat> CaveatsOfRegions(const sim::Plan& plan) {
+  const auto ends_a_member = [](const auto& fault) {
+    const int kind = sim::FindFaultKind(fault.kind);
+    return kind >= 0 && (sim::TraitsOf(fault.kind).loses_synced_data() ||
+                         sim::FaultKinds()[static_cast<std::size_t>(kind)]->order == core::Order::Kind::kRemove);
+  };
+  const bool may_lose_members =
+      plan.core == sim::Core::kQuorum || (plan.windows ? std::ranges::any_of(*plan.windows, ends_a_member)
+                                                       : std::ranges::any_of(plan.faults, ends_a_member));
+  if (!plan.regional_exports || !may_lose_members) return {};
+  return {{sim::Caveat::Kind::kExcuse, invariants::NamesWithAny(invariants::kOfService | invariants::kOfLosses),
+           "a region may have no node left for its applications (traces.exporter.regional)"}};
+}
+
 // Without a log, nothing makes assemblers agree, so this hint needs no control run.
 std::vector<sim::Caveat> CaveatsOfTiers(const collector::Traffic& traffic, const Protocol& protocol) {
   const auto must_agree = [](const collector::tiers::Tier& tier) { return tier.assemble && tier.nodes.count > 1; };
@@ -56,6 +72,7 @@ core::Duration RequestAmong(std::uint64_t callers, const sim::Plan& plan, const 
 std::vector<sim::Caveat> CaveatsOf(const Experiment& experiment) {
   const Protocol& protocol = *experiment.protocol;
   const sim::Plan& plan = experiment.scenario.plan;
+  if (experiment.traffic && plan.tiers.empty()) return CaveatsOfRegions(plan);
   if (experiment.traffic) return CaveatsOfTiers(*experiment.traffic, protocol);
   return CaveatsOfClients(plan, protocol.needs ? protocol.needs(plan) : core::Needs{});
 }

@@ -44,7 +44,8 @@ bool CanDeliverAll(const scenarios::LoadedScenario& drawn) {
   const scenarios::ExporterPlan& exporter = drawn.traces->exporter;
   const core::Duration enough = drawn.plan.storm + kManyAttempts * (exporter.timeout + exporter.max_backoff);
   const auto allows = [enough](core::Duration limit) { return limit == core::Duration{} || limit >= enough; };
-  const bool is_patient = allows(exporter.give_up) && allows(exporter.deadline) && !exporter.one_endpoint;
+  const bool is_patient =
+      allows(exporter.give_up) && allows(exporter.deadline) && !exporter.one_endpoint && !exporter.regional;
   return is_patient && QueueHoldsAll(*drawn.traces, drawn.plan.storm) &&
          std::ranges::none_of(drawn.plan.faults, MayDropSpans);
 }

@@ -18,6 +18,7 @@
 #include "sim/programs/plan.h"
 #include "sim/targets.h"
 #include "tools/binding/registries.h"
+#include "tools/experiments/clock_errors.h"
 #include "tools/experiments/orders.h"
 
 namespace tools::internal {
@@ -324,6 +325,12 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
             check.Add(path + ".targets", sim::CheckTarget(target, plan.nodes, plan.regions, plan.tiers));
           check_order(path, window);
         });
+  }
+  if (const std::optional<ClockErrorExcess> excess = ExcessOfClockErrors(plan)) {
+    check.Add((excess->field.starts_with("windows") ? "" : prefix) + excess->field,
+              absl::InvalidArgumentError(absl::StrCat(
+                  "offsets and steps that overlap may put a clock off by ", core::FormatDuration(excess->sum),
+                  "; want at most ", core::FormatDuration(excess->most), ", so that its date stays after 1970")));
   }
   const std::vector<std::string>& monitors = MonitorNames();
   for (std::size_t i = 0; i < plan.without.size(); ++i)

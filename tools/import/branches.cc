@@ -43,7 +43,7 @@ bool MayStallOwnBatch(const Route& one, const Route& other) {
     return !HasId(other.pipelines, pipeline.id) &&
            std::ranges::any_of(pipeline.config["processors"].Children(), is_batch);
   };
-  const Cursor queue = one.exporter.config["sending_queue"];
+  const Cursor queue = one.exporter.queue();
   const bool waits = Among(queue["enabled"].text(), "false False FALSE") ||
                      Among(queue["block_on_overflow"].text(), "true True TRUE") ||
                      Among(queue["wait_for_result"].text(), "true True TRUE");

@@ -32,8 +32,8 @@ void CopyQueueBatch(Block& queue) {
   batch.Finish();
 }
 
-void CopyQueue(Block& sender, const Hop& hop) {
-  const Cursor from = sender.Take("sending_queue");
+void CopyQueue(Block& sender, const Hop& hop, const std::string& key) {
+  const Cursor from = sender.Take(key);
   sender.Locate("sending_queue.fsync", hop.collector->root()["extensions"]["file_storage"]["fsync"].where);
   if (!from.exists()) return;
   Block queue = sender.Add("sending_queue", from);
@@ -48,9 +48,9 @@ void CopyQueue(Block& sender, const Hop& hop) {
 }
 
 // The keys that all exporters share (exporter/exporterhelper).
-void CopySender(Block& sender, const Hop& hop) {
+void CopySender(Block& sender, const Hop& hop, const std::string& queue_key = "sending_queue") {
   sender.Times("timeout");
-  CopyQueue(sender, hop);
+  CopyQueue(sender, hop, queue_key);
   const Cursor from = sender.Take("retry_on_failure");
   if (!from.set()) return;
   Block retry = sender.Add("retry_on_failure", from);
@@ -126,13 +126,18 @@ void CopyVendor(const Vendor& vendor, const Hop& hop, Block& exporter) {
   Findings& findings = exporter.findings;
   const auto parsed = [](const std::string& text) { return YamlParser().ParseScalar({.text = text}).value(); };
   Yaml merged = parsed(vendor.defaults);
-  const Cursor queue = exporter.from["sending_queue"];
-  if (vendor.has_optional_queue && !queue.exists()) MergeYaml(merged, parsed("{sending_queue: {enabled: false}}"));
+  const std::string key_of_queue = vendor.queue_key;
+  const Cursor queue = exporter.from[key_of_queue];
+  if (vendor.has_optional_queue && !queue.exists())
+    MergeYaml(merged, parsed("{" + key_of_queue + ": {enabled: false}}"));
   if (queue["batch"].exists())
-    MergeYaml(merged, parsed(absl::StrCat("{sending_queue: {batch: ", vendor.of_batch, "}}")));
+    MergeYaml(merged, parsed(absl::StrCat("{", key_of_queue, ": {batch: ", vendor.of_batch, "}}")));
   if (exporter.from.Is(Yaml::Kind::kMap)) MergeYaml(merged, *exporter.from.value);
   Block whole({&merged, exporter.from.where}, exporter.to, exporter.path, findings);
-  CopySender(whole, hop);
+  CopySender(whole, hop, key_of_queue);
+  if (key_of_queue != "sending_queue" && whole.from["sending_queue"].exists())
+    findings.NotModelled(whole.from["sending_queue"].where, "is left out: this exporter's key is " + key_of_queue,
+                         kRiskEitherWay);
   if (vendor.type == "kafka") CopyKafka(whole);
   whole.NotModelled("batcher", "requests are not merged");
   whole.NotModelled("max_event_size max_content_length_traces max_request_body_size payload_max_bytes",

@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "tools/import/collectors.h"
+#include "tools/import/vendors.h"
 
 namespace tools::importing {
 
@@ -17,6 +18,7 @@ struct Component {
 
   [[nodiscard]] bool balances() const { return Among(type, "loadbalancing load_balancing"); }
   [[nodiscard]] bool takes_turns() const { return Among(type, "roundrobin round_robin"); }
+  [[nodiscard]] Cursor queue() const { return config[QueueKeyOf(type)]; }  // of an exporter
 };
 
 struct Route {

@@ -118,7 +118,7 @@ void AddToOutline(const Route& route, CollectorOutline& outline) {
     if (outline.grpc_port == 0) outline.grpc_port = PortOfListener(receiver.config["protocols"]["grpc"], kGrpcPort);
   }
   if (!route.delivers) return;
-  core::Duration wait = TimeAt(route.exporter.config["sending_queue"]["batch"]["flush_timeout"]);
+  core::Duration wait = TimeAt(route.exporter.queue()["batch"]["flush_timeout"]);
   for (const Component& processor : route.processors) {
     wait += TimeAt(processor.config["timeout"]) + TimeAt(processor.config["wait_duration"]);
     if (processor.type == "tail_sampling") wait += TimeAt(processor.config["decision_wait"], std::chrono::seconds(30));

@@ -97,9 +97,7 @@ void WriteCapacity(const Hop& hop, Block& storage) {
     if (!of_volume)
       return findings.NotModelled(size.where, "is no size such as 10Gi, so the volume never fills", kRiskUnderLoad);
     findings.Modelled(size.where, "limits the queue on this volume");
-    const auto has_storage = [](const Exit& exit) {
-      return exit.route.exporter.config["sending_queue"]["storage"].set();
-    };
+    const auto has_storage = [](const Exit& exit) { return exit.route.exporter.queue()["storage"].set(); };
     if (std::ranges::count_if(hop.exits, has_storage) > 1)
       findings.NotModelled(size.where, "several queues may share the volume, but here each has all of it",
                            kRiskUnderLoad);

@@ -20,6 +20,7 @@ struct Vendor {
   const char* fixed = "";           // the common keys that it lacks, or does not pass on
   bool has_optional_queue = false;  // it is on only if its block is written
   const char* of_batch = "{}";      // the defaults of the queue's block `batch`, which is optional too
+  const char* queue_key = "sending_queue";
 };
 
 inline constexpr auto kVendors = std::to_array<Vendor>({
@@ -31,6 +32,9 @@ inline constexpr auto kVendors = std::to_array<Vendor>({
     {"googlecloud", "0.112", "{timeout: 12s, retry_on_failure: {enabled: false}}", true, "retry_on_failure"},
     {"influxdb", "0.112", "{timeout: 5s}", false, "timeout"},
     {"jaeger", "0.68", "{timeout: 5s, sending_queue: {queue_size: 5000}}"},
+    // This row follows cmd/jaeger/internal/exporters/storageexporter of jaegertracing/jaeger.
+    {"jaegerstorageexporter", "2", "{timeout: 0s, retry_on_failure: {enabled: false}}", false, "timeout", true, "{}",
+     "queue"},
     {"jaegerthrift", "0.68", "{timeout: 5s, sending_queue: {enabled: false}, retry_on_failure: {enabled: false}}",
      false, "timeout sending_queue retry_on_failure"},
     {"kafka", "0.156", "{timeout: 5s, producer: {max_message_bytes: 1000000}}"},
@@ -49,6 +53,12 @@ inline const Vendor* FindVendor(std::string type) {
   std::erase(type, '_');
   const auto* const found = std::ranges::find(kVendors, type, &Vendor::type);
   return found == kVendors.end() ? nullptr : found;
+}
+
+// The name of the block that configures the queue of an exporter of this type.
+inline std::string QueueKeyOf(const std::string& type) {
+  const Vendor* const vendor = FindVendor(type);
+  return vendor == nullptr ? "sending_queue" : vendor->queue_key;
 }
 
 }  // namespace tools::importing

@@ -75,7 +75,8 @@ PipelinePicture LayOutPipeline(const Experiment& experiment) {
   picture.nodes = NodesOfPipeline(experiment);
   picture.application_queue_size = experiment.traffic->exporter.max_queue;
   picture.stages.push_back({"applications"});
-  picture.destinations.push_back({facts::kBackend, {0}});
+  const bool has_backend = experiment.traffic->tiers.topology->MainDestination() == facts::kBackend;
+  if (has_backend) picture.destinations.push_back({facts::kBackend, {0}});
   for (const collector::tiers::Tier& tier : tiers) {
     picture.stages.push_back({Displayable(tier.name), ComponentsOfTier(tier)});
     if (tier.store) picture.destinations.push_back({tier.store->destination, {0}});
@@ -86,7 +87,7 @@ PipelinePicture LayOutPipeline(const Experiment& experiment) {
       if ((tiers[tier].destinations & destination.bit) != 0) destination.path.push_back(tier + 1);
     }
   }
-  picture.destinations.front().path.push_back(tiers.size() + 1);
+  if (has_backend) picture.destinations.front().path.push_back(tiers.size() + 1);
   return picture;
 }
 

@@ -85,12 +85,15 @@ class Sketcher {
     candidate.set_format(file_.format());
     candidate.set_version(file_.version());
     candidate.set_name(file_.name());
+    candidate.set_model(file_.model());
     *candidate.mutable_scenario() = file_.scenario();
     DrawSettings(candidate);
     auto& cluster = *candidate.mutable_scenario()->mutable_cluster();
     cluster.set_nodes(nodes_);
     cluster.clear_regions();
     cluster.clear_region_links();
+    if (file_.scenario().traces().exporter().regional())
+      candidate.mutable_scenario()->mutable_traces()->mutable_exporter()->clear_regional();
     auto& run = *candidate.mutable_scenario()->mutable_run();
     run.set_duration(core::FormatDuration(storm_));
     run.clear_warm_up();

@@ -26,10 +26,16 @@ std::string SpreadText(const Sample& sample, std::uint64_t Trial::*count, const 
   return (least.*count == most.*count ? "" : Grouped(least.*count) + "..") + Count(most.*count, unit);
 }
 
-std::string DamageText(const Sample& sample) {
+// What a run without a loss shows. It shows nothing if the model has guessed a setting that decides the result.
+std::string LosslessText(const Subject& subject) {
+  const auto is_guess = [](const Gap& gap) { return gap.MaySave(Question::kSteady); };
+  return std::ranges::any_of(subject.options.gaps, is_guess) ? "loss unknown (none in the model)" : "no loss";
+}
+
+std::string DamageText(const Subject& subject, const Sample& sample) {
   const Trial& worst = sample[Worst(sample)];
-  std::string text = worst.lossless() ? "no loss" : "inconclusive: " + worst.doubt;
-  if (worst.growth) text = "not steady, but no loss yet";
+  std::string text = worst.lossless() ? LosslessText(subject) : "inconclusive: " + worst.doubt;
+  if (worst.growth) text = "not steady, but " + LosslessText(subject) + " yet";
   if (worst.lost > 0)
     text = (worst.doubt.empty() && !worst.is_cut ? "loses " : "loses at least ") +
            SpreadText(sample, &Trial::lost, "span");
@@ -48,10 +54,11 @@ std::string CausesText(const Sample& sample) {
   return causes.empty() ? "" : " (" + absl::StrJoin(causes, ", ") + ")";
 }
 
-std::string LimitText(const Answer& answer) {
+std::string LimitText(const Subject& subject, const Answer& answer) {
   const Question question = answer.stress.question;
   const Limit& limit = *answer.limit;
-  std::string text = limit.holds == 0 ? "none found without loss" : "no loss at " + AmountText(question, limit.holds);
+  std::string text =
+      limit.holds == 0 ? "none found without loss" : LosslessText(subject) + " at " + AmountText(question, limit.holds);
   if (question == Question::kPeak) text += " for " + core::FormatDuration(answer.load);
   if (!limit.is_complete) return text + kBudgetAdvice;
   if (limit.fails == 0)
@@ -132,12 +139,12 @@ class AnswersPage {
     const Sample& sample = answer.sample;
     if (sample.empty()) return Add(label, "not simulated: " + answer.skipped);
     const bool is_steady = answer.stress.question == Question::kSteady;
-    const std::string damage = DamageText(sample) + CausesText(sample);
+    const std::string damage = DamageText(subject_, sample) + CausesText(sample);
     if (answer.limit) {
-      Add(label, LimitText(answer));
+      Add(label, LimitText(subject_, answer));
       const std::uint64_t fails = answer.limit->fails, shown = answer.stress.amount;
       if (fails != 0 && fails != shown)
-        Add("  at " + AmountText(answer.stress.question, fails), DamageText({answer.limit->failure}));
+        Add("  at " + AmountText(answer.stress.question, fails), DamageText(subject_, {answer.limit->failure}));
       if (fails != 0) Add("  at " + AmountText(answer.stress.question, shown), damage);
     } else {
       Add(label,
@@ -164,7 +171,7 @@ class AnswersPage {
     const std::string goal =
         cure.stress.amount == 0 ? "" : " for " + AmountText(cure.stress.question, cure.stress.amount);
     const std::string effect =
-        cure.changes.empty() ? "" : "with " + Numbers(cure.changes) + ": " + DamageText(cure.sample);
+        cure.changes.empty() ? "" : "with " + Numbers(cure.changes) + ": " + DamageText(subject_, cure.sample);
     if (cure.complete) return Add("  fix" + goal, effect);
     const char* const none = cure.lacks_budget ? "not known; a larger --budget seeks one" : "none found";
     const std::string why = cure.obstacle.empty() ? none : "none, since " + cure.obstacle;

@@ -17,12 +17,13 @@ bool SilencesVictims(const sim::FaultKind& kind) {
 // The members that a window sets apart from the healthy ones.
 std::vector<core::NodeId> SingledOutBy(const sim::FaultWindow& window, const sim::FaultKind& kind,
                                        std::uint32_t members) {
-  if (kind.traits.moves_clocks || kind.traits.stops_in_window || kind.order) return {};
+  const bool rolls = kind.traits.stops_in_window && kind.traits.stop == sim::FaultTraits::Stop::kShutdown;
+  if (kind.traits.moves_clocks || (kind.traits.stops_in_window && !rolls) || kind.order) return {};
   std::vector<core::NodeId> victims, others;
   for (std::uint32_t number = 0; number < members; ++number)
     (std::ranges::count(window.nodes, core::NodeId{number}) > 0 ? victims : others).push_back(core::NodeId{number});
   if (kind.cuts_links && others.size() < victims.size()) return others;
-  if (others.empty() && !SilencesVictims(kind)) return {};
+  if (others.empty() && !SilencesVictims(kind) && !rolls) return {};
   return victims;
 }
 
