@@ -8,6 +8,7 @@
 #include "sim/calm.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
+#include "sim/service_levels.h"
 #include "sim/service_rule.h"
 #include "sim/settle.h"
 #include "sim/targets.h"
@@ -55,6 +56,7 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       inboxes_(shape.nodes),
       clients_(*plan_, plan_->servers ? plan_->servers->nodes : shape.members),
       first_server_(plan_->servers ? plan_->servers->first : 0) {
+  callers_.outages.Watch(*plan_, physics_);
   DrawClocks(plan_->clock, physics_, chooser_);
   DrawDiskBudget(plan_->disk.budget, physics_, chooser_);
 }
@@ -71,8 +73,7 @@ Engine::~Engine() = default;
 
 [[gnu::flatten]] Network::Flight Engine::SendPlainly(std::uint32_t from, std::uint32_t to, EventKind kind,
                                                      std::uint32_t slot, std::uint32_t about) {
-  if (core::Rarely(causes_.has_value()) || core::Rarely(callers_.meter.has_value()) ||
-      core::Rarely(chooser_.overridden()))
+  if (core::Rarely(!sends_plainly_) || core::Rarely(chooser_.overridden()))
     return {0, Network::Flight::Outcome::kUndecided};
   const Network::Flight flight = physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
     scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
@@ -94,7 +95,7 @@ Engine::Passage Engine::CheckPassage(const Event& event, std::uint32_t from, std
   }
   if (!network.watches_arrivals() || serving_) return Passage::kArrives;
   const Network::Retransmission again = network.Retransmit(from, to, number, physics_.now, chooser_, physics_.effects);
-  // An export that waits at a cut link says nothing of the other nodes. IsDisabled knows whether all are cut off.
+  // An export that waits at a cut link says nothing of the other nodes. ServiceMeter knows whether all are cut off.
   const bool waits_at_cut = again.step != Step::kNone && network.IsCut(from, to);
   if (again.is_unlucky || waits_at_cut) callers_.outages.LostPacket(from, to, physics_.now);
   if (again.step == Step::kGivenUp) return Passage::kKilled;
@@ -188,6 +189,7 @@ std::vector<SentRequest> Engine::SentRequests() const { return clients_.sent(); 
 
 void Engine::KeepCauses() {
   causes_.emplace();
+  sends_plainly_ = false;
   next_notable_ = 0;
 }
 std::vector<Cause> Engine::TakeCauses() { return causes_ ? causes_->Take() : std::vector<Cause>{}; }
@@ -233,6 +235,7 @@ void Engine::Reseed(std::uint64_t seed) { chooser_ = core::Tape(seed); }
 
 void Engine::StartMeter(core::Duration recovery_timeout) {
   callers_.meter.emplace(recovery_timeout, physics_.members, node_count(), plan_->workload.clients);
+  sends_plainly_ = false;
 }
 
 std::vector<std::pair<std::string, std::uint64_t>> Engine::Named(std::span<const std::string_view> names,
@@ -293,14 +296,14 @@ facts::Vitals Engine::VitalsWith(std::size_t pending) const {
 }
 
 ServiceReport Engine::service() const {
+  ServiceLevels levels;
+  return MeasureService(levels);
+}
+
+ServiceReport Engine::MeasureService(ServiceLevels& levels) const {
   ServiceReport report = callers_.service.Measured(physics_.now);
   report.answer = AnswerOf(*plan_).longest;
-  callers_.outages.Measure(physics_.now, report);
-  if (requests().sent > 0 && requests().answered == 0) {  // however short the run was, and whatever lost the requests
-    report.unserved = report.storm;
-    report.longest = now();
-    report.longest_from = {};
-  }
+  callers_.outages.Measure(physics_.now, levels, report);
   return report;
 }
 
@@ -316,7 +319,7 @@ std::optional<LagReport> Engine::behind() const {
 // If no majority reaches all clients (say, a region is cut off with its clients), it must still serve those it reaches.
 void Engine::LookWhoCanServe() {
   changed_at_ = physics_.now;
-  callers_.outages.Disabled(IsDisabled(), physics_.now);
+  callers_.outages.LookAtFaults(physics_);
   const Network& network = physics_.network;
   const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
   if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return callers_.service.Disturbed(true, physics_.now);
@@ -684,7 +687,8 @@ void Engine::CarryOutOrders(NodeControl& control) {
     }
   }
   physics_.orders.clear();
-  callers_.outages.Disabled(IsDisabled(), physics_.now);
+  TellPauses(control);
+  callers_.outages.LookAtFaults(physics_);
 }
 
 // The storm is over; see settle.h.

@@ -181,6 +181,10 @@ class Engine {
   const std::vector<ActiveFault>& windows() const { return windows_; }
   const RequestCounts& requests() const { return clients_.counts(); }
   ServiceReport service() const;
+  // Also fills ServiceLevels::services.
+  ServiceReport MeasureService(ServiceLevels& levels) const;
+  // Call before the run starts.
+  void ObserveService(ServiceObserver& observer) { callers_.outages.SetObserver(observer); }
   [[nodiscard]] std::vector<TypedFaultReport> typed_faults() const { return fault_effects_.Typed(physics_.effects); }
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
@@ -333,6 +337,8 @@ class Engine {
   };
   std::optional<Asking> BeginRequest(const Event& wake, NodeControl& control);
   RequestDraw DrawOf(std::uint32_t client) { return clients_.DrawOf(client, chooser_); }
+  // Follows BeginRequest, if the request reads or writes.
+  void NoteKind(core::ClientId client, bool only_reads);
   void EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control);
 
   // --- machines (engine_machines.cc) --------------------------------------------------
@@ -360,6 +366,7 @@ class Engine {
   std::optional<CauseRecorder> causes_;  // only if requested
   Triggers triggers_;                    // the triggers that fault windows wait for
   Digest digest_;
+  bool sends_plainly_ = true;  // false: an observer needs every packet
 
  private:
   static constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
@@ -393,7 +400,8 @@ class Engine {
   // found.
   std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
-  [[nodiscard]] bool IsDisabled() const;
+  // Call it whenever a fault may have paused or resumed a node.
+  void TellPauses(NodeControl& control);
   [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
   [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
   // Call it whenever a fault has acted, or a node has gone down or come up. `cause`: that fault, if any.
@@ -460,6 +468,7 @@ class Engine {
   core::List<std::uint8_t> is_victim_ =
       core::List<std::uint8_t>(physics_.network.endpoints());  // of those; by endpoint
   bool has_fault_without_victim_ = false;
+  core::List<std::uint8_t> is_paused_ = core::List<std::uint8_t>(node_count());  // as the observers know it
   Handovers handovers_;
   std::optional<std::uint32_t> absence_;  // the window that a later link ends
   std::uint32_t disturbances_ = 0;

@@ -27,6 +27,10 @@ std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeContro
   return Asking{id, first_server_ + request->to};
 }
 
+void Engine::NoteKind(core::ClientId client, bool only_reads) {
+  callers_.outages.AskedTo(ClientEndpoint(core::Number(client)), only_reads, physics_.now);
+}
+
 void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control) {
   const std::uint32_t client = core::Number(id.client);
   if (served) {

@@ -58,39 +58,13 @@ void Engine::NoteDisturbances(const ActiveFault* cause) {
   }
 }
 
-// Callers are served by the first tier, or else by the members. A protocol with elections also needs a majority, which
-// one of its nodes must reach. Programs may need more or less, so only their callers' attempts show an outage.
-bool Engine::IsDisabled() const {
-  if (plan_->programs) return false;
-  const Network& network = physics_.network;
-  const auto runs = [this](std::uint32_t node) {
-    return physics_.processes[node].up() && physics_.processes[node].pauses == 0;
-  };
-  const auto refuses_all = [this](std::uint32_t node) {
-    return plan_->workload.clients == 0 && std::ranges::any_of(physics_.rejections[node], [](const Rejection& one) {
-             return one.chance.parts_per_billion == Ratio::kBillion;
-           });
-  };
-  const auto reached_by = [&](std::uint32_t node, std::uint32_t begin, std::uint32_t end, std::uint32_t enough) {
-    std::uint32_t reached = 0;
-    for (std::uint32_t other = begin; other < end && reached < enough; ++other)
-      reached += (other >= node_count() || runs(other)) && (other == node || network.Carries(node, other)) ? 1 : 0;
-    return reached == enough;
-  };
-  const bool has_tiers = !physics_.tiers.empty();
-  const std::uint32_t first = has_tiers ? physics_.tiers.front().first : 0;
-  const std::uint32_t end = has_tiers ? first + physics_.tiers.front().nodes : physics_.members;
-  const std::uint32_t callers = physics_.first_application();
-  bool has_caller = false;
-  for (std::uint32_t caller = callers; caller < network.endpoints() && !has_caller; ++caller)
-    has_caller = caller >= node_count() || runs(caller);
-  bool is_reached = !has_caller, has_majority = has_tiers || !plan_->elects;
-  for (std::uint32_t node = first; node < end && !(is_reached && has_majority); ++node) {
-    if (!runs(node)) continue;
-    is_reached = is_reached || (!refuses_all(node) && reached_by(node, callers, network.endpoints(), 1));
-    has_majority = has_majority || reached_by(node, first, end, core::Majority(physics_.members));
+void Engine::TellPauses(NodeControl& control) {
+  for (std::uint32_t node = 0; node < physics_.first_application(); ++node) {
+    const bool is_paused = physics_.processes[node].pauses > 0;
+    if (is_paused == (is_paused_[node] != 0)) continue;
+    is_paused_[node] = is_paused ? 1 : 0;
+    control.Tell(core::NodeId{node}, facts::PauseChanged{is_paused});
   }
-  return !is_reached || !has_majority;
 }
 
 // Empty after the storm, since the damage outside the core then remains without an open fault.

@@ -211,7 +211,7 @@ bool Engine::EndRead(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   physics_.processes[event.to].reading = false;
   BootNode(event.to, control);
-  callers_.outages.Disabled(IsDisabled(), physics_.now);
+  callers_.outages.LookAtFaults(physics_);
   return true;
 }
 

@@ -117,6 +117,22 @@ struct KeptLink {
 // 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), and distinct victims (targets.h).
 inline constexpr std::uint32_t kFirstModelEdition = 1, kModelEdition = 2;
 
+
+// One step of the way of exports: the nodes that receive them, and those that send to them.
+struct HopPlan {
+  struct Senders {
+    std::uint32_t first = 0, nodes = 0;
+    std::uint32_t exporter = 0;  // of their tier, as in facts::QueueChanged
+    std::uint32_t queues = 0;    // that exporter's queues from this one on send nothing themselves
+  };
+
+  std::string name;  // "backend", or a tier's
+  std::uint32_t first = 0, nodes = 0;
+  core::NeededNodes quorum{};
+  bool is_regional = false;        // a sender uses only the receivers in its own region
+  std::vector<Senders> senders{};  // empty for the first hop, whose senders are the applications
+};
+
 // The order in which records reach the medium. It decides which of them survive a power failure.
 enum class DiskOrder : std::uint8_t {
   kPrefix,     // as written: a random prefix survives, of which the last record may be torn
@@ -362,6 +378,12 @@ struct Plan {
   std::uint32_t model_edition = kModelEdition;
   std::vector<KeptLink> kept_links{};
   bool regional_exports = false;  // each application exports only to the nodes of its own region
+  std::vector<HopPlan> hops{};  // the applications export to the first; empty: callers ask the cluster
+  // From the scenario's `expect`: this share of the spans must reach the stage `delay_until` within `max_delay`.
+  std::optional<core::Duration> max_delay{};
+  std::string delay_until = "stored";
+  Ratio delay_share{Ratio::kBillion};
+  std::optional<Ratio> downstream_availability{};  // of each hop after the first
 };
 
 }  // namespace sim

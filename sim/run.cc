@@ -10,6 +10,7 @@
 #include "sim/node_crash.h"
 #include "sim/observers/breakpoint.h"
 #include "sim/observers/timeline_recorder.h"
+#include "sim/service_levels.h"
 
 namespace sim::internal {
 
@@ -144,7 +145,10 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.messages = physics.network.counts();
   ReportDisks(physics, plan, engine.coreless(), report);
   if (plan.workload.clients > 0) report.requests = engine.requests();
-  if (plan.workload.clients > 0 || plan.ask_again != core::Duration{}) report.service = engine.service();
+  if (plan.workload.clients > 0 || plan.ask_again != core::Duration{}) {
+    report.levels = std::make_shared<ServiceLevels>();
+    report.service = engine.MeasureService(*report.levels);
+  }
   report.faults = ReportFaults(engine.windows(), physics);
   report.coverage = ReportCoverage(physics);
   report.windows = ReportWindows(engine.windows(), engine.now());
@@ -259,6 +263,7 @@ class RunLoop {
       trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.extras.whole_trail);
     }
     if (options.extras.timeline) timeline_.emplace(watched, shape, *options.extras.timeline, plan.max_events);
+    if (options.extras.service_observer != nullptr) engine_.ObserveService(*options.extras.service_observer);
     report_.seed = options.seed;
   }
 
@@ -271,6 +276,10 @@ class RunLoop {
     }
     if (crash) EndEventWith(*crash);
     ReportWatched(watched_, plan_, report_);
+    if (options_.extras.has_measures && report_.levels && !crash) {
+      report_.levels->stored_bytes = watched_.StoredBytes();
+      report_.levels->bytes_between_regions = watched_.BytesBetweenRegions();
+    }
     if (trail_) report_.trail = trail_->Take();
     if (timeline_) report_.timeline = std::make_shared<Timeline>(timeline_->Take());
     if (watched_.broken().name != reported_) ReportViolation(watched_.broken(), plan_, engine_, finished_, report_);

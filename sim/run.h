@@ -178,6 +178,8 @@ class Watched {
 
   virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
   virtual std::optional<Effort> Measured() const = 0;
+  [[nodiscard]] virtual std::optional<std::uint64_t> StoredBytes() const = 0;
+  [[nodiscard]] virtual std::optional<std::uint64_t> BytesBetweenRegions() const = 0;
   virtual Recorder& recorder() = 0;
   virtual void ReportMonitors(std::uint32_t nodes, Report& report) = 0;
   virtual std::string WhyAbsent(const std::string& monitor) const = 0;
@@ -198,6 +200,7 @@ class WatchedWorld final : public Watched {
       : world_(plan, config, shape, options.seed, options.mutation), panel_(panel), watcher_(panel, options) {
     world_.AllowRevisions(revise);
     if (options.measure) world_.Measure(*options.measure);
+    if (options.extras.has_measures && plan->regions.size() > 1) world_.CountBytesBetweenRegions();
   }
 
   Engine& engine() override { return world_; }
@@ -252,6 +255,10 @@ class WatchedWorld final : public Watched {
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
   std::optional<Effort> Measured() const override { return world_.Measured(); }
+  [[nodiscard]] std::optional<std::uint64_t> StoredBytes() const override { return world_.StoredBytes(); }
+  [[nodiscard]] std::optional<std::uint64_t> BytesBetweenRegions() const override {
+    return world_.bytes_between_regions();
+  }
   Recorder& recorder() override { return watcher_.recorder(); }
   void ReportMonitors(std::uint32_t nodes, Report& report) override {
     report.monitors.reserve(panel_.seats().size());

@@ -57,9 +57,9 @@ struct ServiceLevel {
   std::vector<Outage> outages{};         // in order; the last may outlast the fault phase
   core::Duration storm{};                // as far as the run got
   core::Duration unserved{}, unknown{};  // of the storm, as in ServiceReport
-  // Only of clients. A failure is excused if the cluster was starting, or a link lost a packet by chance.
+  // Attempts. A client's failure is excused if the cluster was starting, or a link lost a packet by chance.
   std::uint64_t answered = 0, failed = 0, excused = 0;
-  Delays latency{};  // of the answered requests
+  Delays latency{};  // of the answered attempts
 
   [[nodiscard]] Outage Longest() const;  // empty if there is none
   // The share of the storm without an outage, rounded down.
@@ -68,6 +68,7 @@ struct ServiceLevel {
 
 // How the spans compare with Plan::max_delay.
 struct LateSpans {
+  SpanStage stage{};  // that of Plan::delay_until
   std::uint64_t spans = 0;
   std::uint64_t late = 0;                     // they took longer, or are lost
   std::uint64_t pending = 0;                  // the run ended before their time was up

@@ -4,6 +4,7 @@
 // will be accepted. A packet is serialised only when its size is needed or its bits are flipped.
 #pragma once
 
+#include <algorithm>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -63,6 +64,8 @@ class Transport {
     std::uint64_t bytes = 0;
   };
   std::optional<Traffic> between_members;
+  // Likewise the bytes that have entered links between regions. The applications' calls to one another do not count.
+  std::optional<std::uint64_t> between_regions;
 
   std::size_t size() const { return messages.size() + requests.size() + replies.size(); }
 
@@ -70,10 +73,13 @@ class Transport {
   template <class Content, class Choices, class Carry>
   bool Send(std::uint32_t from, std::uint32_t to, Content&& content, Physics& physics, Choices& chooser,
             Carry&& carry) {
-    const bool measures = between_members || physics.network.needs_sizes();
+    const bool crosses = between_regions && physics.network.region(from) != physics.network.region(to) &&
+                         std::min(from, to) < physics.first_application();
+    const bool measures = crosses || between_members || physics.network.needs_sizes();
     const std::uint64_t size = measures ? Measure(from, to, content, physics.network) : 0;
     const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
     if (fate.copies == 0) return fate.is_unlucky;
+    if (crosses) *between_regions += size;
     if constexpr (std::is_same_v<Content, typename N::Message> && requires { N::kHasManifest; }) {
       if (fate.headers != HeaderDamage::kNone) AlterCall(fate.headers, content);
     }
@@ -101,7 +107,7 @@ class Transport {
   [[gnu::noinline]] std::uint64_t Measure(std::uint32_t from, std::uint32_t to, const Content& content,
                                           const Network& network) {
     const bool counted = between_members && network.ClassOf(from, to) == LinkClass::kPeer;
-    const std::uint64_t size = counted || network.needs_sizes() ? SizeOf(content) : 0;
+    const std::uint64_t size = counted || between_regions || network.needs_sizes() ? SizeOf(content) : 0;
     if (counted) {
       ++between_members->messages;
       between_members->bytes += size;

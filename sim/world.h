@@ -39,6 +39,7 @@
 #include "protocols/core/variants.h"
 #include "sim/engine.h"
 #include "sim/lifecycle.h"
+#include "sim/record_size.h"
 #include "sim/slab.h"
 #include "sim/timers.h"
 #include "sim/transport.h"
@@ -107,6 +108,26 @@ class World : public Engine {
     effort.messages = transport_.between_members->messages;
     effort.bytes = transport_.between_members->bytes;
     return effort;
+  }
+
+  // Counts the bytes that pass between regions. Call before Start.
+  void CountBytesBetweenRegions() {
+    sends_plainly_ = false;
+    transport_.between_regions = 0;
+  }
+  [[nodiscard]] std::optional<std::uint64_t> bytes_between_regions() const { return transport_.between_regions; }
+  // The size of the members' journals. None: the nodes are programs, which have files instead.
+  [[nodiscard, gnu::cold]] std::optional<std::uint64_t> StoredBytes() const {
+    if constexpr (MachineNode<N>) {
+      return std::nullopt;
+    } else {
+      std::uint64_t bytes = 0;
+      std::string scratch;
+      for (std::uint32_t node = 0; node < physics_.members; ++node) {
+        for (const auto& record : hosts_[node].journal) bytes += RecordSize(record, scratch);
+      }
+      return bytes;
+    }
   }
 
   // Starts every node and schedules faults, load and the end of the storm.
@@ -916,6 +937,7 @@ class World : public Engine {
     } else if constexpr (core::ServesCalls<N> && requires { observer.calls(); }) {
       std::uint32_t to = asking->to;
       core::ClientCall call = observer.calls().Ask(DrawOf(event.to), to);
+      NoteKind(asking->id.client, call.only_reads());
       Note(observer, [&] {
         return EntrySource{.kind = Entry::Kind::kAsks, .node = to, .value = DetailAt(call), .request = asking->id};
       });
@@ -1021,6 +1043,7 @@ class World : public Engine {
       std::optional<facts::Invoked> invoked = core::ClientsOf<N>::Describe(request);
       clients_[core::Number(id.client)].function.reset();
       if (!invoked) return;
+      NoteKind(id.client, invoked->function == facts::Operation::kRead);
       invoked->request = id;
       invoked->target = core::NodeId{to};
       invoked->at = physics_.now;

@@ -167,12 +167,19 @@ struct SkewAllowed {
   core::Duration skew{};
   operator Backlog() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
+// A fault has paused this node's process, or it runs again.
+struct PauseChanged {
+  static constexpr bool kOptional = true;  // see variants.h
+  bool is_paused{};
+  operator Backlog() const { return {}; }  // NOLINT(google-explicit-constructor)
+};
 inline constexpr NodeId kNobody{0xFFFFFFFF};
 
-using Engine = std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered,
-                            Vitals, Closing, Invoked, Returned, Abandoned, LinearizabilityPromised,
-                            SequentialConsistencyPromised, SessionGuaranteesPromised, LossesAllowed, TimeToSettle,
-                            BehindTiers, Backlog, Timely, LateRequest, DiskReplaced, Calm, CalmEnded, SkewAllowed>;
+using Engine =
+    std::variant<SpanCarried, ContextCarried, Crashed, Restarted, Halted, InCore, ProbeSent, ProbeAnswered, Vitals,
+                 Closing, Invoked, Returned, Abandoned, LinearizabilityPromised, SequentialConsistencyPromised,
+                 SessionGuaranteesPromised, LossesAllowed, TimeToSettle, BehindTiers, Backlog, Timely, LateRequest,
+                 DiskReplaced, Calm, CalmEnded, SkewAllowed, PauseChanged>;
 
 // A node that reports its backlogs.
 template <class N>

@@ -11,6 +11,13 @@
 
 namespace core {
 
+// The nodes without which no request can be served. The default claims nothing but the one node that a caller asks.
+struct NeededNodes {
+  std::uint32_t nodes = 1;          // that run and are connected, including the one that is asked
+  bool majority_of_voters = false;  // of the membership that the nodes announce (facts::MembershipAdopted)
+  bool operator==(const NeededNodes&) const = default;
+};
+
 struct Needs {
   // The bound on the drift of monotonic clocks, in parts per million. Empty: no promise depends on clocks.
   std::optional<std::uint32_t> drift;
@@ -55,6 +62,8 @@ struct Needs {
   // campaign when told to take over, pass an abort on, and renew their sessions. Checked by the invariants that
   // docs/development/liveness.md lists under "Prompt nodes".
   bool is_prompt = false;
+  // A period in which faults leave fewer nodes counts as an outage, whether or not a caller asks. An export is a write.
+  NeededNodes write_quorum{}, read_quorum{};
 
   Needs& Prompt() {
     is_prompt = true;

@@ -64,6 +64,7 @@ struct Config {
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.minority_serves = convergence::AcksOf(*this) == 1;
+    needs.write_quorum.nodes = convergence::AcksOf(*this);
     needs.exchanges_updates = needs.reads_own_copy = true;
     return needs;
   }

@@ -70,6 +70,7 @@ struct Config {
     core::Needs needs;
     needs.every_member_serves = true;
     needs.minority_serves = convergence::AcksOf(*this) == 1;
+    needs.write_quorum.nodes = convergence::AcksOf(*this);
     needs.exchanges_updates = needs.reads_own_copy = needs.is_prompt = true;
     return needs;
   }

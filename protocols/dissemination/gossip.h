@@ -58,6 +58,7 @@ struct Config {
     core::Needs needs;
     needs.every_member_serves = true;
     needs.minority_serves = convergence::AcksOf(*this) == 1;
+    needs.write_quorum.nodes = convergence::AcksOf(*this);
     needs.exchanges_updates = needs.reads_own_copy = needs.is_prompt = true;
     if (rumours.value_or(0) > 4 * nodes) needs.obstacle = "rumours sends each update to every peer many times";
     return needs;

@@ -1,7 +1,7 @@
 // Callers: the one place that tracks waiting and served callers. It informs the observers that need to know.
 //
 // Liveness asks whether a calm cluster has stopped. Service asks whether a healthy majority serves its callers during
-// the storm. Outages gives the figures of availability, and the meter those of work and healing.
+// the storm. ServiceMeter gives the figures of availability, and Meter those of work and healing.
 #pragma once
 
 #include <cstdint>
@@ -10,8 +10,8 @@
 #include "protocols/core/types.h"
 #include "sim/observers/liveness.h"
 #include "sim/observers/meter.h"
-#include "sim/observers/outages.h"
 #include "sim/observers/service.h"
+#include "sim/observers/service_meter.h"
 
 namespace sim {
 
@@ -25,7 +25,7 @@ struct Callers {
   Liveness liveness;
   Service service;
   std::optional<Meter> meter;  // only if requested
-  Outages outages;
+  ServiceMeter outages;
 
   // A client waits from its first request until it is served or becomes idle, however often it tries.
   void Asked(std::uint32_t client, std::uint64_t sequence, core::TrueTime now) {

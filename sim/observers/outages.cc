@@ -17,30 +17,75 @@ OutageRule OutageRule::Of(const Plan& plan) {
           plan.patience};
 }
 
+std::uint32_t Outages::AddCaller(std::uint32_t endpoint) {
+  endpoints_of_added_.push_back(endpoint);
+  callers_.emplace_back();
+  return static_cast<std::uint32_t>(callers_.size() - 1);
+}
+
+void Outages::Update(std::uint32_t caller, const CallerUpdate& update, core::TrueTime now) {
+  using Step = CallerUpdate::Step;
+  if (update.step == Step::kServed) Served(caller, now);
+  Caller& state = callers_[caller];
+  if (update.step == Step::kAbandoned || update.step == Step::kRefused) {
+    Failed(caller, now);
+    state.pauses = false;
+  }
+  if (!update.holds) return;
+  const bool is_new = update.retried || (update.waits && !state.is_open && !state.pauses);
+  if (core::Rarely(is_new)) Asked(caller, now);
+  if (core::Rarely(update.pauses)) Failed(caller, now);  // a refused connection fails in the step in which it begins
+  state.pauses = update.pauses;
+  if (!update.waits) state.is_open = false;
+}
+
 void Outages::Asked(std::uint32_t caller, core::TrueTime now) {
-  Failed(caller);
+  Failed(caller, now);
   callers_[caller].asked_at = now;
   callers_[caller].is_open = true;
   has_callers_ = true;
 }
 
+void Outages::Served(std::uint32_t caller, core::TrueTime now) {
+  if (core::Rarely(now - served_at_ > rule_.threshold)) EndGap(caller, now);
+  if (callers_[caller].is_open) NoteEnd(caller, true, now);
+  served_at_ = now;
+  series_ = {};
+  has_failure_ = false;
+  if (core::Rarely(!started_at_)) started_at_ = now;
+  callers_[caller] = {};
+}
+
 void Outages::Refused(std::uint32_t caller, core::TrueTime now) {
-  if (IsStarting(now)) ++excused_;
-  Failed(caller);
+  if (IsStarting(now)) ++level_.excused;
+  Failed(caller, now);
 }
 
 void Outages::TimedOut(std::uint32_t caller, core::TrueTime now) {
   const bool may_be_unlucky = !IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed);
-  if (IsStarting(now) || (may_be_unlucky && !MetDisabled(caller))) ++excused_;
-  Failed(caller);
+  if (IsStarting(now) || (may_be_unlucky && !MetDisabled(caller))) ++level_.excused;
+  Failed(caller, now);
 }
 
-void Outages::Failed(std::uint32_t caller) {
+void Outages::Failed(std::uint32_t caller, core::TrueTime now) {
   Caller& state = callers_[caller];
   if (!state.is_open) return;
-  AddToSeries(caller);
+  NoteEnd(caller, false, now);
+  AddToSeries(caller, now);
   has_failure_ = true;
   state = {.pauses = state.pauses, .has_failed = IsProof(caller)};
+}
+
+void Outages::FailedAtHome(std::uint32_t caller, core::TrueTime now) {
+  NoteEnd(caller, false, now);
+  Left(caller);
+}
+
+void Outages::NoteEnd(std::uint32_t caller, bool is_served, core::TrueTime now) {
+  const core::TrueTime began = callers_[caller].asked_at;
+  ++(is_served ? level_.answered : level_.failed);
+  if (is_served) level_.latency.Add(now - began);
+  if (ended_) ended_->push_back({EndpointOf(caller), began, now, is_served});
 }
 
 void Outages::FaultBegan(core::TrueTime now) {
@@ -52,26 +97,48 @@ void Outages::FaultBegan(core::TrueTime now) {
 }
 
 void Outages::Disabled(bool is_disabled, core::TrueTime now) {
+  changed_at_ = now;
   if (is_disabled == disabled_since_.has_value()) return;
   if (is_disabled) {
     disabled_since_ = now;
     return;
   }
-  std::erase_if(disabled_, [this](const Period& period) { return period.until <= served_at_; });
-  disabled_.push_back({*disabled_since_, now});
+  std::erase_if(proven_, [this](const Period& period) { return period.until <= served_at_; });
+  proven_.push_back({*disabled_since_, now});
   disabled_since_.reset();
   enabled_at_ = now;
 }
 
-void Outages::AddToSeries(std::uint32_t caller) {
+void Outages::ShareOutage(Outage outage) {
+  const core::TrueTime until{outage.until};
+  if (has_failure_ || HasLongWait(until)) proven_.push_back({core::TrueTime{outage.from}, until});
+}
+
+bool Outages::HasLongWait(core::TrueTime now) const {
+  return std::ranges::any_of(
+      callers_, [&](const Caller& caller) { return caller.is_open && now - caller.asked_at > rule_.threshold; });
+}
+
+bool Outages::IsSeriesProof() const {
+  constexpr std::uint32_t kFailures = 3, kFailuresUnderLoss = 5;
+  return series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures);
+}
+
+// Three rare reads that fail in three elections are no outage of the minutes between them. So a series ends where
+// nobody asked for long, a fault acted, and the other kind of request was served.
+void Outages::AddToSeries(std::uint32_t caller, core::TrueTime now) {
   const core::TrueTime asked_at = callers_[caller].asked_at;
   if (!IsProof(caller) || asked_at < served_at_) return;
+  if (asked_at - series_.ended > rule_.threshold && changed_at_ > series_.last && other_served_at_ > series_.ended) {
+    if (IsSeriesProof()) proven_.push_back({series_.first, series_.last});
+    series_ = {};
+  }
   series_.first = series_.failures++ == 0 ? asked_at : std::min(series_.first, asked_at);
   series_.last = std::max(series_.last, asked_at);
+  series_.ended = now;
 }
 
 void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
-  constexpr std::uint32_t kFailures = 3, kFailuresUnderLoss = 5;
   const bool is_served = served < callers_.size();
   if (is_served && !started_at_) {
     slow_start_ = series_.failures > 0 || now - callers_[served].asked_at > rule_.threshold ? now.time_since_epoch()
@@ -79,24 +146,22 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
     return;
   }
   for (std::uint32_t other = 0; other < callers_.size(); ++other) {
-    if (other != served && now - callers_[other].asked_at > rule_.threshold) AddToSeries(other);
+    if (other != served && now - callers_[other].asked_at > rule_.threshold) AddToSeries(other, now);
   }
   const bool is_held = is_served && IsProof(served) && !callers_[served].met_pause;
   const core::TrueTime asked_at = is_held ? std::max(callers_[served].asked_at, served_at_) : now;
-  std::vector<Period> proven = std::exchange(disabled_, {});
+  std::vector<Period> proven = std::exchange(proven_, {});
   if (disabled_since_) proven.push_back({*disabled_since_, now});
   if (!has_callers_) proven.clear();
   proven.push_back({asked_at, now});
-  if (series_.failures >= (rule_.loses_inside ? kFailuresUnderLoss : kFailures))
+  if (IsSeriesProof())
     proven.push_back({series_.first, asked_at - series_.last <= rule_.threshold ? now : series_.last});
-  const core::Duration before = in_storm_;
+  const core::Duration before = level_.unserved;
   CountUnion(std::move(proven));
   constexpr int kLongRest = 6;  // thresholds: more than three attempts with the default timeout take
-  const core::Duration rest = std::min(now, storm_ends_) - std::min(served_at_, storm_ends_) - (in_storm_ - before);
-  const bool has_wait = has_failure_ || std::ranges::any_of(callers_, [&](const Caller& caller) {
-                          return caller.is_open && now - caller.asked_at > rule_.threshold;
-                        });
-  if (has_fault_ && has_wait && rest > kLongRest * rule_.threshold) unknown_ += rest;
+  const core::Duration rest =
+      std::min(now, storm_ends_) - std::min(served_at_, storm_ends_) - (level_.unserved - before);
+  if (has_fault_ && rest > kLongRest * rule_.threshold && (has_failure_ || HasLongWait(now))) level_.unknown += rest;
 }
 
 void Outages::CountUnion(std::vector<Period> periods) {
@@ -114,23 +179,13 @@ void Outages::CountUnion(std::vector<Period> periods) {
 
 void Outages::Count(core::TrueTime from, core::TrueTime until) {
   if (until - from <= rule_.threshold) return;
-  in_storm_ += std::min(until, storm_ends_) - std::min(from, storm_ends_);
-  if (until - from <= longest_) return;
-  longest_ = until - from;
-  longest_from_ = from.time_since_epoch();
+  level_.unserved += std::min(until, storm_ends_) - std::min(from, storm_ends_);
+  level_.outages.push_back({from.time_since_epoch(), until.time_since_epoch()});
 }
 
-void Outages::Measure(core::TrueTime now, ServiceReport& report) const {
-  Outages ended = *this;
-  ended.EndGap(static_cast<std::uint32_t>(callers_.size()), now);
-  report.storm = std::min(now, storm_ends_).time_since_epoch();
-  report.unserved = ended.in_storm_;
-  report.unknown = ended.unknown_;
-  report.longest = ended.longest_;
-  report.longest_from = ended.longest_from_;
-  report.slow_start = slow_start_;
-  report.threshold = rule_.threshold;
-  report.excused_failures = excused_;
+void Outages::End(core::TrueTime now) {
+  EndGap(static_cast<std::uint32_t>(callers_.size()), now);
+  level_.storm = std::min(now, storm_ends_).time_since_epoch();
 }
 
 }  // namespace sim

@@ -1,7 +1,7 @@
-// Outages: the periods in which the cluster could not serve its callers. Every command takes its figures from here.
+// Outages: the periods in which one group of callers could not be served. service_meter.h keeps one for each group.
 //
 // A caller that waits proves little: its packet may be lost, or it may back off. So an outage needs one of three
-// proofs, while no caller is served:
+// proofs, while no caller of the group is served:
 //
 // * Several attempts in a row fail. The outage lasts from the start of the first to the start of the last, or to the
 //   next answer if that attempt follows closely.
@@ -20,65 +20,38 @@
 
 #include <cstdint>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "protocols/core/likely.h"
 #include "protocols/core/types.h"
 #include "sim/observers/caller_update.h"
-#include "sim/plan.h"
+#include "sim/observers/outage_rule.h"
 #include "sim/report.h"
+#include "sim/service_levels.h"
 
 namespace sim {
 
-// The threshold depends on the scenario's links and disks, and on no timer of the protocol.
-struct OutageRule {
-  core::Duration threshold{};  // a period up to this long is no outage
-  bool loses_inside = false;   // links between members lose packets, so a member may lose a request that it passes on
-  core::Duration start{};      // the protocol may need this long before its first answer; no outage depends on it
-
-  static OutageRule Of(const Plan& plan);
-};
-
 class Outages {
  public:
+  // Each endpoint is a caller, with one attempt at a time.
   Outages(OutageRule rule, std::uint32_t endpoints)
       : rule_(rule), callers_(endpoints), lost_at_(endpoints, core::TrueTime::min()) {}
+  // One more caller at this endpoint, for a collector with several attempts at a time.
+  std::uint32_t AddCaller(std::uint32_t endpoint);
 
-  template <class F>
-  void Learn(std::uint32_t /*caller*/, const F& /*f*/, core::TrueTime /*now*/) {}
-  template <FactOfCaller F>
-  void Learn(std::uint32_t caller, const F& f, core::TrueTime now) {
-    using Step = CallerUpdate::Step;
-    const CallerUpdate update = CallerUpdateOf(f);
-    if (update.relay) return;
-    if (update.step == Step::kServed) Served(caller, now);
-    Caller& state = callers_[caller];
-    if (update.step == Step::kAbandoned || update.step == Step::kRefused) {
-      Failed(caller);
-      state.pauses = false;
-    }
-    if (!update.holds) return;
-    const bool is_new = update.retried || (update.waits && !state.is_open && !state.pauses);
-    if (core::Rarely(is_new)) Asked(caller, now);
-    if (core::Rarely(update.pauses)) Failed(caller);  // a refused connection fails in the step in which it begins
-    state.pauses = update.pauses;
-    if (!update.waits) state.is_open = false;
-  }
+  // For an application, which tells of its attempts through facts.
+  void Update(std::uint32_t caller, const CallerUpdate& update, core::TrueTime now);
 
   // The caller's previous attempt has failed, if it is still open.
   void Asked(std::uint32_t caller, core::TrueTime now);
-  void Served(std::uint32_t caller, core::TrueTime now) {
-    if (core::Rarely(now - served_at_ > rule_.threshold)) EndGap(caller, now);
-    served_at_ = now;
-    series_ = {};
-    has_failure_ = false;
-    if (core::Rarely(!started_at_)) started_at_ = now;
-    callers_[caller] = {};
-  }
+  void Served(std::uint32_t caller, core::TrueTime now);
   // A client's attempt ends without service.
   void Refused(std::uint32_t caller, core::TrueTime now);
   void TimedOut(std::uint32_t caller, core::TrueTime now);
-  void Failed(std::uint32_t caller);
+  void Failed(std::uint32_t caller, core::TrueTime now);
+  // The attempt has failed before it left its caller, so it says nothing of the receivers.
+  void FailedAtHome(std::uint32_t caller, core::TrueTime now);
   // Its attempt proves nothing: it has crashed, for example.
   void Left(std::uint32_t caller) { callers_[caller] = {}; }
   // A link has lost a packet by chance, and no fault had a part in that.
@@ -86,12 +59,30 @@ class Outages {
   void WaitsAtPausedNode(std::uint32_t caller) { callers_[caller].met_pause = true; }
   // Until the first fault or answer, the cluster is still starting.
   void FaultBegan(core::TrueTime now);
-  // Whether too few nodes run and reach each other, or none of them reaches a caller.
+  // Whether too few nodes run and reach each other, or none of them reaches a caller. Call it whenever a fault acts.
   void Disabled(bool is_disabled, core::TrueTime now);
   void EndStorm(core::TrueTime now) { storm_ends_ = now; }
 
-  // Fills the fields about outages.
-  void Measure(core::TrueTime now, ServiceReport& report) const;
+  // These two are for a group that has only one kind of its callers' requests. Such attempts may be rare.
+  void OtherKindServed(core::TrueTime now) { other_served_at_ = now; }
+  // No request of any kind was served in this period. That counts here too if this kind was among those that suffered.
+  void ShareOutage(Outage outage);
+
+  // The run ends. Call nothing but the const functions afterwards.
+  void End(core::TrueTime now);
+  [[nodiscard]] const ServiceLevel& level() const { return level_; }  // without its names
+  [[nodiscard]] bool has_callers() const { return has_callers_; }
+  [[nodiscard]] core::Duration slow_start() const { return slow_start_; }
+  [[nodiscard]] core::Duration threshold() const { return rule_.threshold; }
+
+  // After this call, TakeEnded returns each attempt once it has ended.
+  void KeepAttempts() { ended_.emplace(); }
+  struct Attempt {
+    std::uint32_t endpoint = 0;
+    core::TrueTime began{}, ended{};
+    bool is_served = false;
+  };
+  std::vector<Attempt> TakeEnded() { return std::exchange(*ended_, {}); }
 
  private:
   struct Caller {
@@ -105,23 +96,30 @@ class Outages {
   struct Series {
     std::uint32_t failures = 0;
     core::TrueTime first{}, last{};  // their beginnings
+    core::TrueTime ended{};
   };
 
   struct Period {
     core::TrueTime from{}, until{};
   };
 
+  [[nodiscard]] std::uint32_t EndpointOf(std::uint32_t caller) const {
+    return caller < lost_at_.size() ? caller : endpoints_of_added_[caller - lost_at_.size()];
+  }
   // A lost packet or the start explains no failure at such a time.
   [[nodiscard]] bool MetDisabled(std::uint32_t caller) const {
     return disabled_since_ || enabled_at_ > callers_[caller].asked_at;
   }
   [[nodiscard]] bool IsProof(std::uint32_t caller) const {
-    return callers_[caller].is_open && lost_at_[caller] < callers_[caller].asked_at;
+    return callers_[caller].is_open && lost_at_[EndpointOf(caller)] < callers_[caller].asked_at;
   }
   [[nodiscard]] bool IsStarting(core::TrueTime now) const {
     return !started_at_ && now.time_since_epoch() <= rule_.start;
   }
-  void AddToSeries(std::uint32_t caller);
+  [[nodiscard]] bool HasLongWait(core::TrueTime now) const;
+  [[nodiscard]] bool IsSeriesProof() const;
+  void NoteEnd(std::uint32_t caller, bool is_served, core::TrueTime now);
+  void AddToSeries(std::uint32_t caller, core::TrueTime now);
   // `served` is the caller that gets its answer; a number beyond the last one: the run ends.
   void EndGap(std::uint32_t served, core::TrueTime now);
   // Counts the parts since the last answer. Periods that overlap are one outage.
@@ -129,21 +127,23 @@ class Outages {
   void Count(core::TrueTime from, core::TrueTime until);
 
   OutageRule rule_;
-  std::vector<Caller> callers_;          // by endpoint
-  std::vector<core::TrueTime> lost_at_;  // likewise
-  core::TrueTime served_at_{};
+  std::vector<Caller> callers_;          // the endpoints, and then those of AddCaller
+  std::vector<core::TrueTime> lost_at_;  // by endpoint
+  std::vector<std::uint32_t> endpoints_of_added_;
+  core::TrueTime served_at_{}, other_served_at_{};
+  core::TrueTime changed_at_{};  // when a fault last acted
   Series series_;
   bool has_failure_ = false;  // since the last answer, also by chance
   bool has_fault_ = false;
   std::optional<core::TrueTime> disabled_since_;
   core::TrueTime enabled_at_{};
   bool has_callers_ = false;
-  std::vector<Period> disabled_;  // the earlier periods in which it was disabled, since the last long gap
+  std::vector<Period> proven_;  // the earlier periods that have a proof, since the last long gap
   std::optional<core::TrueTime> started_at_;
   core::Duration slow_start_{};
   core::TrueTime storm_ends_ = core::TrueTime::max();
-  core::Duration in_storm_{}, unknown_{}, longest_{}, longest_from_{};
-  std::uint64_t excused_ = 0;
+  ServiceLevel level_;
+  std::optional<std::vector<Attempt>> ended_;
 };
 
 }  // namespace sim

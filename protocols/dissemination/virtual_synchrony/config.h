@@ -51,6 +51,7 @@ struct Config {
     core::Needs needs;
     needs.every_member_serves = true;
     needs.minority_stops = true;
+    needs.write_quorum = {.nodes = convergence::AcksOf(*this), .majority_of_voters = true};
     needs.heartbeat = pause.max;
     needs.chunk = max_batch;  // a joiner fetches the whole state before it executes any of it
     needs.exchanges_updates = needs.reads_own_copy = needs.is_prompt = true;
