@@ -257,12 +257,16 @@ template <class Node>
   witness::Witnessed<Tally<invariants::Panel<Node>>> panel(run.silent, run.tiers != nullptr, {}, run.supplied);
   panel.SetWitness(run.witness);
   panel.TallyTiers(run.tiers);
+  panel.TimeSpans(run.timer);
   if constexpr (core::AlternativeOf<facts::TransactionPrepared, typename Node::Fact>) {
     if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
   }
   if (run.observer != nullptr) panel.AddObserver(*run.observer);
   // After the run, with no local Report: its destructor would be compiled here.
-  const absl::Cleanup count = [&] { CountSpans(panel.tally(), panel.logs(), run); };
+  const absl::Cleanup count = [&] {
+    CountSpans(panel.tally(), panel.logs(), run);
+    FinishTimer(panel.tally(), panel.logs(), panel.now(), run);
+  };
   return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,
                         [](Config& of_node, const core::Parameter& p) { Revise(of_node.substrate, p); });
 }

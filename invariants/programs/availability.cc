@@ -1,10 +1,10 @@
 // Availability: a share of all operations succeeds, whatever the faults. With 100 %, it is total availability.
 //
 // The same share of the storm must be free of outages. A client that waits for its timeouts makes few operations, so
-// those alone would hide a long outage.
+// those alone would hide a long outage. Reads and writes are measured apart, and the fact has the worse of them.
 #include "invariants/invariant.h"
+#include "invariants/outage_words.h"
 #include "protocols/core/facts/workload_facts.h"
-#include "protocols/core/params.h"
 
 namespace invariants::availability {
 namespace {
@@ -18,9 +18,10 @@ struct Availability {
     if (f.ended == 0 && has_time) return Ruling::Undecided("no operation has ended");
     if (f.succeeded * kBillion < f.required_per_billion * f.ended) {
       return Ruling::Broken(
-          core::Texts(f.ended - f.succeeded, " of ", f.ended,
-                      " operations failed or timed out, which is more than expect.availability allows",
-                      f.excused == 0 ? "" : core::Texts("; the start or a lost packet excuses another ", f.excused)));
+          core::Texts(f.ended - f.succeeded, " of ", f.ended, " ", f.operations,
+                      " failed or timed out, which is more than expect.availability allows",
+                      f.excused == 0 ? "" : core::Texts("; the start or a lost packet excuses another ", f.excused),
+                      LongestOutageWords(f.outage_from, f.outage_length)));
     }
     if (has_time && f.available_per_billion < f.required_per_billion + f.unknown_per_billion) {
       return Ruling::Undecided(
@@ -29,10 +30,8 @@ struct Availability {
           "timeout and backoff");
     }
     if (has_time) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
-    constexpr std::uint32_t kPerMille = 1'000'000;
-    return Ruling::Broken("the cluster was available for " +
-                          core::FormatPartsPerBillion(f.available_per_billion / kPerMille * kPerMille) +
-                          " of the fault phase, which is less than expect.availability demands");
+    return Ruling::Broken(core::Texts(f.unavailable, TooLittleTimeWords(f.available_per_billion, "expect.availability"),
+                                      LongestOutageWords(f.outage_from, f.outage_length)));
   }
 };
 

@@ -25,6 +25,7 @@
 #include "scenarios/format/variants.h"
 #include "scenarios/program_name.h"
 #include "sim/programs/plan.h"
+#include "sim/service_levels.h"
 
 namespace scenarios {
 namespace {
@@ -535,6 +536,11 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
   if (std::ranges::count(to.without, from.violates()) > 0)
     Problem("expect.without", "\"" + from.violates() + "\" is expected to be violated, so it must be checked");
   ReadPlainFields(*this, "expect", from, {}, to);
+  if (std::ranges::count(sim::kSpanStageNames, to.delay_until) == 0) {
+    Problem("expect.delay_until",
+            "want \"acknowledged\", \"stored\" or \"everywhere\", got \"" + to.delay_until + "\"");
+  }
+  if (to.delay_share.parts_per_billion == 0) Problem("expect.delay_share", "want more than 0%");
   const auto check = [&](const std::string& field, const auto& gaps) {
     if (gaps.size() > kMostNames) return Problem(field, "want at most 100 gaps");
     for (int i = 0; i < gaps.size(); ++i) {
@@ -553,6 +559,8 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
   to.violates.clear();
   to.known_gaps.clear();
   to.availability.reset();
+  to.downstream_availability.reset();
+  to.max_delay.reset();
   to.pooled = true;
 }
 

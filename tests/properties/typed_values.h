@@ -202,6 +202,10 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Expect.max_clock_skew", 40, "0s|100ms|24h", "timestamp-causality"},
     {"Expect.max_partial_traces", 10, "0%|5%|100%", "partial-traces"},
     {"Expect.max_duplicated", 10, "0%|5%|100%", "duplicate-spans"},
+    {"Expect.max_delay", 10, "1ms|30s|24h", "span-delay"},
+    {"Expect.delay_until", 10, "acknowledged|stored|everywhere"},
+    {"Expect.delay_share", 10, "50%|99%|100%"},
+    {"Expect.downstream_availability", 3, "0%|90%|100%", "downstream-availability"},
     {"Expect.max_dropped", 40, "0%|5%|100%", "span-delivery end-to-end-delivery"},
 });
 

@@ -6,19 +6,23 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/span_ledger.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/witness_facts.h"
+#include "scenarios/format/load.h"
 #include "sim/calm.h"
 #include "sim/time_bounds.h"
 #include "sim/timeliness.h"
 #include "tools/binding/availability.h"
 #include "tools/binding/backstops.h"
+#include "tools/binding/hops.h"
 #include "tools/binding/observer.h"
 #include "tools/binding/promises.h"
 #include "tools/binding/span_account.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/detection_tally.h"
+#include "tools/tallies/stale_tally.h"
 #include "tools/tallies/transaction_tally.h"
 #include "tools/witness/witness.h"
 
@@ -58,6 +62,11 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   plan->unreplicated = cluster.unreplicated;
   plan->patience = recovery_timeout;
   plan->needs = cluster.needs;
+  // An operator's change may lower a quorum. The callers' attempts then show each outage.
+  if (!sim::Revisions(*plan).empty()) {
+    plan->needs.write_quorum.nodes = 1;
+    plan->needs.read_quorum = {};
+  }
   plan->elects = cluster.elects;
   plan->owes_service = cluster.owes_service;
   plan->caveats.insert(plan->caveats.end(), job.caveats.begin(), job.caveats.end());
@@ -192,10 +201,14 @@ sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun
   Observer<DetectionTally, DetectionTally::Facts> detecting({&detection});
   const bool detects = job.extras.has_measures && DeclaresDeaths(world);
   if (detects) run.observers.push_back(&detecting);
+  StaleTally stale;
+  Observer<StaleTally, StaleTally::Facts> reading({&stale});
+  if (world.describes_requests) run.observers.push_back(&reading);
   if (job.span_observer != nullptr) run.observers.push_back(job.span_observer);
   sim::Report report = world.play(run);
   run.observers.clear();
   if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});
+  if (report.levels) report.levels->stale_reads = stale.stale_reads();
   if (records) *job.history = {recorder.Take(), {}};
   if (detects) report.measures = std::make_shared<sim::Measures>(detection.Counts(report.windows));
   return report;
@@ -250,6 +263,11 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   return report;
 }
 
+void FinishTimer(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
+                 const CollectorsRun& run) {
+  if (run.timer != nullptr) run.timer->Finish(tally.LostSpans(logs.ledger()), logs.ledger().index(), now, *run.timed);
+}
+
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run) {
   *run.spans = tally.Counts(logs);
   if (run.tiers != nullptr) *run.tier_counts = run.tiers->Counts(logs.ledger());
@@ -265,6 +283,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->exports = ExportTimesOf(*job.traffic);
   plan->workload.clients = 0;
+  plan->hops = HopsOf(*job.traffic, *plan);
   plan->settle_needed = sim::SettleNeeded(*plan);
   const auto& topology = job.traffic->tiers.topology;
   plan->storm = std::max(plan->storm, collector::ReplayLength(*job.traffic));
@@ -297,7 +316,14 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
     run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
     run.supplied = witness::Witness::Facts();
   }
+  SpanTimer timer(*plan, TimedBackendOf(*job.traffic, *plan), job.extras.service_observer);
+  run.timer = &timer;
+  sim::ServiceLevels timed;
+  run.timed = &timed;
   sim::Report report = world.play(run);
+  report.levels->delays = std::move(timed.delays);
+  report.levels->late_spans = timed.late_spans;
+  if (plan->protocol == scenarios::kPlainBackend) report.levels->stored_bytes.reset();  // its store is not simulated
   DropIdleBackstops(*plan, report);
   if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
     report.transactions = counts;

@@ -85,8 +85,12 @@ struct CollectorsRun : PreparedRun {
   invariants::Monitor* observer = nullptr;
   witness::Witness* witness = nullptr;
   std::optional<sim::SpanCounts>* spans_after_loss = nullptr;  // filled by CountSpans; see span_account.h
+  SpanTimer* timer = nullptr;
+  sim::ServiceLevels* timed = nullptr;  // with a timer, filled by FinishTimer
 };
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
+void FinishTimer(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
+                 const CollectorsRun& run);
 struct WorldOfCollectors {
   Configuration config;
   sim::Report (*play)(const CollectorsRun&);

@@ -1,8 +1,11 @@
 #include "tools/binding/span_account.h"
 
 #include <algorithm>
+#include <cstddef>
+#include <string_view>
 #include <utility>
 
+#include "protocols/core/check.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/account_facts.h"
 #include "tools/binding/after_run.h"
@@ -13,6 +16,20 @@ namespace {
 
 bool HasRunToItsEnd(const sim::Plan& plan, const sim::Report& report) {
   return report.cut_short.empty() && report.simulated >= plan.storm + plan.settle;
+}
+
+facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& levels) {
+  CHECK(plan.max_delay && levels.late_spans && levels.delays);
+  const sim::LateSpans& late = *levels.late_spans;
+  const sim::Delays& delays = levels.delays->stages[static_cast<std::size_t>(late.stage)];
+  return {.spans = late.spans,
+          .late = late.late,
+          .pending = late.pending,
+          .required_per_billion = plan.delay_share.parts_per_billion,
+          .limit = *plan.max_delay,
+          .stage = late.stage == sim::SpanStage::kEverywhere ? "stored everywhere" : std::string_view(plan.delay_until),
+          .never = delays.never() - late.pending,
+          .longest = delays.LongestEnded()};
 }
 
 }  // namespace
@@ -48,7 +65,7 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
 }
 
 void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
-  const auto judge = [&](const char* invariant, const auto& fact, std::optional<core::Fingerprint> subject) {
+  const auto judge = [&](std::string_view invariant, const auto& fact, std::optional<core::Fingerprint> subject) {
     const auto tell = [&](invariants::Story& story) {
       if (HasRunToItsEnd(plan, report)) story(core::Number(facts::kNobody), fact);
     };
@@ -58,10 +75,19 @@ void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
   const sim::SpanCounts& spans = *report.spans;
   // An exporter retries, so a failed attempt is no failed operation. Only the time counts.
   if (plan.availability && report.service) {
-    facts::SuccessesCounted counted = TimesOfService(plan, *report.service);
+    facts::SuccessesCounted counted = TimesOfService(plan, report);
     counted.succeeded = counted.ended = spans.acknowledged;
     judge("availability", counted, std::nullopt);
   }
+  if (plan.downstream_availability) {
+    const auto tell = [&](invariants::Story& story) {
+      if (!HasRunToItsEnd(plan, report)) return;
+      for (const facts::HopMeasured& hop : LaterHopsOf(plan, *report.levels)) story(core::Number(facts::kNobody), hop);
+    };
+    JudgeAfterRun(kDownstreamAvailability, plan, tell, report);
+  }
+  if (const std::optional<sim::LateSpans>& late = report.levels->late_spans)
+    judge(kSpanDelay, DelaysOf(plan, *report.levels), late->latest);
   // Lost disks may excuse the protocol, but they do not lift the scenario's own limit.
   const auto is_of_cluster = [](const auto& loss) { return loss.first.first == "cluster"; };
   if (plan.max_dropped && plan.awaits_late_spans && !report.violation &&

@@ -13,7 +13,7 @@ namespace tools {
 // established.
 void CountLossesOfCluster(const sim::Plan& plan, std::optional<sim::SpanCounts> after_loss, sim::Report& report);
 void ReportTiers(const sim::TierCounts& counts, sim::Report& report);
-// expect.max_partial_traces and expect.max_duplicated.
+// expect.max_partial_traces, expect.max_duplicated, expect.max_delay and expect.downstream_availability.
 void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report);
 
 }  // namespace tools

@@ -23,6 +23,8 @@ bool HasChosen(const sim::Plan& plan, std::string_view key) {
 std::vector<std::string_view> LimitsOnService(const sim::Plan& scenario) {
   std::vector<std::string_view> limits;
   if (scenario.availability) limits.push_back(kAvailability);
+  if (scenario.downstream_availability) limits.push_back(kDownstreamAvailability);
+  if (scenario.max_delay) limits.push_back(kSpanDelay);
   if (scenario.serve_within != core::Duration{}) limits.emplace_back("majority-serves");
   return limits;
 }
@@ -46,6 +48,8 @@ std::vector<core::Parameter> NotChosenIn(const sim::Plan& plan, std::vector<core
 
 void DropLimitsOnService(sim::Plan& plan) {
   plan.availability.reset();
+  plan.downstream_availability.reset();
+  plan.max_delay.reset();
   plan.serve_within = {};
 }
 

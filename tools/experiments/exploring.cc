@@ -75,6 +75,10 @@ class Limits {
     if (!drawn_.proto.run().serve_within().empty()) Note("run.serve_within");
     if (!typed.max_duplicated().empty()) Note("expect.max_duplicated");
     if (!typed.max_partial_traces().empty()) Note("expect.max_partial_traces");
+    if (!typed.max_delay().empty()) Note("expect.max_delay");
+    if (!typed.downstream_availability().empty()) Note("expect.downstream_availability");
+    expect().clear_max_delay();
+    expect().clear_downstream_availability();
     expect().clear_max_duplicated();
     expect().clear_max_partial_traces();
     expect().clear_availability();

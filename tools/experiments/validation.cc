@@ -364,6 +364,15 @@ absl::Status CheckLosses(const scenarios::LoadedScenario& scenario) {
         scenario.where.Error(plan.max_duplicated ? "expect.max_duplicated" : "expect.max_partial_traces",
                              "it needs a `traces` block, and simulated collectors instead of programs"));
   }
+  if (plan.max_delay && (!scenario.traces || plan.programs)) {
+    return absl::InvalidArgumentError(scenario.where.Error(
+        "expect.max_delay", "it needs a `traces` block, and simulated collectors instead of programs"));
+  }
+  if (plan.downstream_availability && (plan.tiers.empty() || plan.programs)) {
+    return absl::InvalidArgumentError(scenario.where.Error(
+        "expect.downstream_availability",
+        "without `traces.tiers` there is only one hop, and expect.availability limits its outages"));
+  }
   std::string problem;
   if (named && !plan.max_dropped)
     problem = "span-delivery judges this share of spans: \"0%\" allows none to be dropped";

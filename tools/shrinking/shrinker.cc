@@ -63,12 +63,12 @@ absl::StatusOr<ShrinkOutcome> Begin(const SeedFile& file) {
   outcome.runs = 1;
   outcome.events = report->events;
   for (const RequestsAs requests : {RequestsAs::kParts, RequestsAs::kLoad}) {
-    if (requests == RequestsAs::kParts && outcome.monitor == kAvailability) continue;  // see fewer_faults.h
+    if (requests == RequestsAs::kParts && LimitsOutages(outcome.monitor)) continue;  // see fewer_faults.h
     outcome.last = {PartsOf(*experiment, *report, file.version(), requests), report->violation->event,
                     report->violation->time};
     ExpectOnly(outcome.monitor, outcome.last.file);
     // The other invariants decide how long the run settles, and so how many requests it counts.
-    if (outcome.monitor == kAvailability)
+    if (LimitsOutages(outcome.monitor))
       *outcome.last.file.mutable_scenario()->mutable_expect()->mutable_holds() = file.scenario().expect().holds();
     outcome.first = outcome.last;
     if (Violates(RunFile(outcome.last.file, UINT64_MAX), outcome.monitor)) return outcome;
@@ -95,7 +95,7 @@ constexpr std::size_t kMostAblated = 12;             // parts
 // Whether a plain run fails the same check. The cause's own load may have shrunk too far to show that.
 bool HappensWithoutFaults(const Shrunk& cause, ShrinkOutcome& wanted, trials::Runner& trials) {
   constexpr std::size_t kSeeds = 3;
-  if (wanted.monitor == kAvailability) return false;  // its load has not shrunk
+  if (LimitsOutages(wanted.monitor)) return false;  // its load has not shrunk
   const absl::StatusOr<sim::Report> report = RunFile(cause.file, UINT64_MAX);
   if (!Violates(report, wanted.monitor)) return false;
   wanted.failure = FailureOf(*report);
@@ -151,7 +151,7 @@ absl::StatusOr<ShrinkOutcome> Shrink(const SeedFile& file, const ShrinkOptions& 
   }
   absl::StatusOr<ShrinkOutcome> outcome = Begin(file);
   if (!outcome.ok()) return outcome;
-  if (outcome->monitor == kAvailability) {
+  if (LimitsOutages(outcome->monitor)) {
     trials::SearchForFewerFaults(options, *outcome, progress);
   } else {
     trials::SearchForSmaller(options, LeastConfiguration(protocol), *outcome, progress);

@@ -73,6 +73,7 @@ class SpanTally {
   // The same if each acknowledged span that no node holds in memory is lost, and not merely unread on a disk. None:
   // there is no such span.
   [[nodiscard]] std::optional<sim::SpanCounts> CountsIfUnheldAreLost(const Logs& logs) const;
+  [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
 
  private:
   [[nodiscard]] sim::SpanCounts CountsWith(const invariants::SpanSet& vanished, const Logs& logs) const;
@@ -80,7 +81,6 @@ class SpanTally {
                                            const invariants::SpanLedger& ledger) const;
   [[nodiscard]] sim::TraceCounts FatesOfTraces(const invariants::SpanSet& lost,
                                                const invariants::SpanLedger& ledger) const;
-  [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
 
   Logs own_logs_;
   sim::SpanCounts counts_;
@@ -98,7 +98,17 @@ class SpanTally {
   std::uint64_t extra_copies_ = 0;
 };
 
-// A panel that also counts spans.
+// These pass facts to a SpanTimer (span_timer.h), so that no protocol's binding depends on its state.
+class SpanTimer;
+using TimedFact =
+    std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanStored, facts::SpanFiled, facts::ReportMerged,
+                 facts::SpanDiscarded, facts::StoreShared, facts::StoreEmptied, facts::Crashed, facts::Restarted,
+                 facts::PauseChanged, facts::MembershipAdopted, facts::InCore>;
+template <class F>
+void TimeFact(SpanTimer& timer, core::NodeId node, const F& f, const invariants::LogViews& logs, core::TrueTime now);
+void TimeStored(SpanTimer& timer, core::NodeId node, invariants::SpanSet::Words spans, core::TrueTime now);
+
+// A panel that also counts and times spans.
 template <class Panel>
 class Tally : public Panel {
  public:
@@ -127,12 +137,14 @@ class Tally : public Panel {
     const invariants::StoredRun* const run = Panel::TellStored(node, announced);
     if (run == nullptr) return 0;
     tally_.OnStored(node, *run, this->logs());
+    if (timer_ != nullptr) TimeStored(*timer_, node, run->words, this->now());
     return run->size();
   }
   sim::SpanCounts Counts() const { return tally_.Counts(); }
   const SpanTally& tally() const { return tally_; }
   // Also forwards facts to `tiers`, unless it is null.
   void TallyTiers(TierTally* tiers) { tiers_ = tiers; }
+  void TimeSpans(SpanTimer* timer) { timer_ = timer; }
 
  private:
   template <class F>
@@ -142,6 +154,9 @@ class Tally : public Panel {
     } else {
       tally_.On(node, f);
     }
+    if constexpr (core::AlternativeOf<F, TimedFact> && requires { this->now(); }) {
+      if (timer_ != nullptr) TimeFact(*timer_, node, f, this->logs(), this->now());
+    }
     if constexpr (core::AlternativeOf<F, TierTally::Fact> && requires { this->now(); }) {
       if (tiers_ != nullptr) tiers_->On(node, f, this->now(), this->logs().ledger());
     }
@@ -149,6 +164,7 @@ class Tally : public Panel {
 
   SpanTally tally_;
   TierTally* tiers_ = nullptr;
+  SpanTimer* timer_ = nullptr;
 };
 
 }  // namespace tools

@@ -3,6 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <string_view>
+
+#include "protocols/core/types.h"
 
 namespace facts {
 
@@ -25,6 +28,28 @@ struct DuplicatesCounted {
   std::uint64_t arrived{};     // distinct spans
   std::uint64_t duplicated{};  // of those, the ones that arrived more often than they were emitted
   std::uint32_t allowed_per_billion{};
+};
+
+// The spans beside the scenario's limit on their delay.
+struct DelaysCounted {
+  std::uint64_t spans{};
+  std::uint64_t late{};     // they took longer than `limit`, or are lost
+  std::uint64_t pending{};  // the run ended before their time was up
+  std::uint32_t required_per_billion{};
+  core::Duration limit{};
+  std::string_view stage = "stored";
+  std::uint64_t never{};     // spans that had not reached that stage at the end
+  core::Duration longest{};  // of the others
+};
+
+// The service that collectors got from one of the hops after the first.
+struct HopMeasured {
+  std::string_view hop;
+  std::uint64_t answered{};  // attempts
+  std::uint32_t required_per_billion{};
+  std::uint32_t available_per_billion{};  // as in SuccessesCounted
+  std::uint32_t unknown_per_billion{};
+  core::Duration outage_from{}, outage_length{};
 };
 
 }  // namespace facts
