@@ -19,7 +19,7 @@ endif()
 
 faultline_released_test(namespaces namespaces.sh ${PROJECT_BINARY_DIR})
 faultline_released_test(project.e9ab0c9 project.sh ${PROJECT_BINARY_DIR} example)
-foreach(release 2879d015 92c520c9 3a7a8fac 6f14f5dc)
+foreach(release 2879d015 92c520c9 3a7a8fac 6f14f5dc f09f4312)
   faultline_released_test(project.${release} project.sh ${PROJECT_BINARY_DIR} ${release}/example)
 endforeach()
 faultline_suite(projects)

@@ -21,6 +21,8 @@ keeps_verdict() {
 for file in ./*/programs/*.seed; do keeps_verdict "$file"; done
 # These crash only if a file of /proc is missing, which the next edition of the simulated kernel added.
 for file in ./*/old_kernel.seed; do keeps_verdict "$file" --allow-programs; done
+# These programs announce facts of format 1.
+for file in ./*/facts/*.seed; do keeps_verdict "$file" --allow-programs; done
 # A pack brings its programs, so its digest must be equal.
 for file in ./*/*.pack; do "$program" replay --progress never --allow-programs "$file"; done
 exit "$status"

@@ -22,7 +22,8 @@ corrected() {
   [ "$(grep -c 'a listed correction of applications' out)" = $# ] || fail "$(cat out)"
 }
 
-cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a8fac" "$here/6f14f5dc" "$work"
+cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a8fac" "$here/6f14f5dc" "$here/f09f4312" \
+  "$work"
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
@@ -63,4 +64,13 @@ cd ../6f14f5dc
 "$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
 grep -qx '6 files: 6 reproduced' out || fail "$(cat out)"
 "$build/faultline" merge joined corpus --sightings sightings.txtpb >out || [ $? = 1 ] || fail "$(cat out)"
+grep -q '^fuzz  *10 runs  9 as expected  1 violated' out || fail "$(cat out)"
+
+cd ../f09f4312
+"$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
+grep -qx '5 files: 5 reproduced' out || fail "$(cat out)"
+"$build/faultline" replay corrected --progress never >out || :
+grep -q '^  CHANGED .*availability' out || fail "$(cat out)"
+grep -q CHANGELOG out || fail "$(cat out)"
+"$build/faultline" merge joined corpus --sightings sightings.txtpb --baseline corpus >out || fail "$(cat out)"
 grep -q '^fuzz  *10 runs  9 as expected  1 violated' out || fail "$(cat out)"
