@@ -41,6 +41,8 @@ struct SpanDelays {
 enum class RequestKind : std::uint8_t { kAny, kRead, kWrite };
 inline constexpr std::array<std::string_view, 3> kRequestKindNames{"any", "reads", "writes"};
 
+inline constexpr std::string_view kHopOfClients = "cluster";
+
 struct Outage {
   core::Duration from{}, until{};
   [[nodiscard]] core::Duration length() const { return until - from; }
@@ -49,7 +51,7 @@ struct Outage {
 
 // The service that one group of callers got for one kind of request; sim/observers/outages.h defines an outage.
 struct ServiceLevel {
-  std::string hop;        // the receivers: "backend", the name of a tier, or "cluster" for clients
+  std::string hop;        // the receivers: "backend", the name of a tier, or kHopOfClients
   bool is_first = false;  // the callers are clients or applications; otherwise collectors
   RequestKind kind = RequestKind::kAny;
   std::string region{};  // of the callers; empty: all of them. Only the first hop has regions
@@ -59,7 +61,8 @@ struct ServiceLevel {
   core::Duration unserved{}, unknown{};  // of the storm, as in ServiceReport
   // Attempts. A client's failure is excused if the cluster was starting, or a link lost a packet by chance.
   std::uint64_t answered = 0, failed = 0, excused = 0;
-  Delays latency{};  // of the answered attempts
+  Delays latency{};                          // of the answered attempts
+  std::vector<core::Duration> excused_at{};  // when the first few thousand of the excused attempts ended
 
   [[nodiscard]] Outage Longest() const;  // empty if there is none
   // The share of the storm without an outage, rounded down.

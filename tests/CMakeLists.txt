@@ -185,8 +185,10 @@ add_test(NAME seeds.measured COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)
 set_tests_properties(seeds.measured PROPERTIES TIMEOUT 1800 LABELS searches)
 
-add_test(NAME accounts COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/properties/accounts.py ${FAULTLINE_PROGRAM} --seed 1)
-set_tests_properties(accounts PROPERTIES TIMEOUT 300 LABELS slow)
+foreach(name accounts service known_outages)
+  add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/properties/${name}.py ${FAULTLINE_PROGRAM} --seed 1)
+  set_tests_properties(${name} PROPERTIES TIMEOUT 300 LABELS slow)
+endforeach()
 
 # A seeded share of the long run.
 add_test(NAME night COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/night/run ${FAULTLINE_PROGRAM} --seed 20270102 --percent 1)

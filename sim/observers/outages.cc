@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstddef>
 #include <utility>
 
 #include "sim/time_bounds.h"
@@ -57,14 +58,19 @@ void Outages::Served(std::uint32_t caller, core::TrueTime now) {
 }
 
 void Outages::Refused(std::uint32_t caller, core::TrueTime now) {
-  if (IsStarting(now)) ++level_.excused;
+  if (IsStarting(now)) Excuse(now);
   Failed(caller, now);
 }
 
 void Outages::TimedOut(std::uint32_t caller, core::TrueTime now) {
   const bool may_be_unlucky = !IsProof(caller) || (rule_.loses_inside && !callers_[caller].has_failed);
-  if (IsStarting(now) || (may_be_unlucky && !MetDisabled(caller))) ++level_.excused;
+  if (IsStarting(now) || (may_be_unlucky && !MetDisabled(caller))) Excuse(now);
   Failed(caller, now);
+}
+
+void Outages::Excuse(core::TrueTime now) {
+  constexpr std::size_t kMostKept = 4096;
+  if (level_.excused++ < kMostKept) level_.excused_at.push_back(now.time_since_epoch());
 }
 
 void Outages::Failed(std::uint32_t caller, core::TrueTime now) {

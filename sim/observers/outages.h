@@ -118,6 +118,7 @@ class Outages {
   }
   [[nodiscard]] bool HasLongWait(core::TrueTime now) const;
   [[nodiscard]] bool IsSeriesProof() const;
+  void Excuse(core::TrueTime now);
   void NoteEnd(std::uint32_t caller, bool is_served, core::TrueTime now);
   void AddToSeries(std::uint32_t caller, core::TrueTime now);
   // `served` is the caller that gets its answer; a number beyond the last one: the run ends.

@@ -17,7 +17,6 @@
 
 namespace sim {
 namespace service_meter {
-namespace {
 
 constexpr std::array kOwnKinds{RequestKind::kRead, RequestKind::kWrite};
 
@@ -76,6 +75,8 @@ struct Connection {
   std::optional<std::uint64_t> request{};
   core::TrueTime asked_at{};
 };
+
+namespace {
 
 std::optional<std::uint32_t> LaterHopOf(const Plan& plan, std::uint32_t collector, const facts::QueueChanged& attempt) {
   for (std::uint32_t hop = 1; hop < plan.hops.size(); ++hop) {
@@ -188,7 +189,8 @@ ServiceMeter::ServiceMeter(OutageRule rule, std::uint32_t endpoints) : state_(st
 void ServiceMeter::Watch(const Plan& plan, const Physics& physics) {
   State& state = *state_;
   state.plan = &plan;
-  state.first_hop = plan.hops.empty() ? HopPlan{"cluster", 0, physics.members, plan.needs.write_quorum} : plan.hops[0];
+  state.first_hop = plan.hops.empty() ? HopPlan{std::string(kHopOfClients), 0, physics.members, plan.needs.write_quorum}
+                                      : plan.hops[0];
   const std::uint32_t callers = physics.first_application();
   state.first_hop.senders = {{callers, state.endpoints - callers}};
   const std::size_t regions = plan.regions.size() > 1 ? plan.regions.size() : 0;

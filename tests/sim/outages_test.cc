@@ -26,9 +26,16 @@ class OutagesOfCallers : public testing::Test {
     outages.Served(caller, TrueTime{served});
   }
   [[nodiscard]] ServiceReport At(Duration now) const {
-    ServiceReport report;
-    outages.Measure(TrueTime{now}, report);
-    return report;
+    Outages ended = outages;
+    ended.End(TrueTime{now});
+    const ServiceLevel& level = ended.level();
+    return {.longest = level.Longest().length(),
+            .longest_from = level.Longest().from,
+            .unserved = level.unserved,
+            .storm = level.storm,
+            .excused_failures = level.excused,
+            .slow_start = ended.slow_start(),
+            .unknown = level.unknown};
   }
 
   Outages outages{{500ms}, 3};
@@ -109,7 +116,7 @@ TEST_F(OutagesOfCallers, ASlowStartIsNoOutageUntilAFaultBegins) {
 
 TEST_F(OutagesOfCallers, EachRefusedConnectionOfAnExporterIsAnAttempt) {
   const auto level = [this](Duration now, bool retried) {
-    outages.Learn(kCaller, facts::ExporterLevel{10, true, true, retried}, TrueTime{now});
+    outages.Update(kCaller, CallerUpdateOf(facts::ExporterLevel{10, true, true, retried}), TrueTime{now});
   };
   level(2s, false);
   level(3s, false);  // a further span, while it backs off
@@ -169,6 +176,45 @@ TEST_F(OutagesOfCallers, AStartExcusesRefusalsUntilItsLimitOrTheFirstAnswer) {
   outages = {{.threshold = 500ms, .start = 1s}, 3};
   Serve(100ms, 110ms);
   EXPECT_EQ(refuse(200ms), 0U);
+}
+
+TEST_F(OutagesOfCallers, RareFailuresUnderSeparateFaultsAreNoSeriesIfTheOtherKindIsServedBetween) {
+  for (const Duration time : {5s, 15s, 25s}) {
+    outages.Disabled(false, TrueTime{time});
+    Ask({time});
+    outages.Refused(kCaller, TrueTime{time + 10ms});
+    outages.OtherKindServed(TrueTime{time + 1s});
+  }
+  EXPECT_EQ(At(30s).longest, 0s);
+}
+
+TEST_F(OutagesOfCallers, FailuresUnderOneFaultAreASeriesAlthoughTheOtherKindIsServed) {
+  for (const Duration time : {5s, 15s, 25s}) {
+    Ask({time});
+    outages.Refused(kCaller, TrueTime{time + 10ms});
+    outages.OtherKindServed(TrueTime{time + 1s});
+  }
+  EXPECT_EQ(At(30s).longest, 20s);
+}
+
+TEST_F(OutagesOfCallers, AnOutageOfAllRequestsCountsOnlyForAKindThatSuffered) {
+  outages.ShareOutage({2s, 4s});
+  EXPECT_EQ(At(5s).longest, 0s);
+  Ask({6s});
+  outages.TimedOut(kCaller, TrueTime{7s});
+  outages.ShareOutage({6s, 9s});
+  EXPECT_EQ(At(10s).unserved, 3s);
+}
+
+TEST_F(OutagesOfCallers, AttemptsThatNeverLeftACollectorProveNothing) {
+  const std::uint32_t connection = outages.AddCaller(kCaller);
+  for (const Duration time : {1s, 2s, 3s}) {
+    Ask({time}, connection);
+    outages.FailedAtHome(connection, TrueTime{time});
+  }
+  EXPECT_EQ(At(4s).longest, 0s);
+  Ask({5s, 6s, 7s}, connection);
+  EXPECT_EQ(At(8s).longest, 2s);
 }
 
 }  // namespace

@@ -44,6 +44,7 @@ class FactRanker : Ranking {
       : Ranking(told), ending_(ending), blamed_(blamed.begin(), blamed.end()), suspects_(blamed_) {}
 
   void RankAll() {
+    if (ending_.is_of_limit) return RankLimit();
     story().trace ? RankSpans() : RankFactsAndRequests();
     if (ending_.is_violation || ending_.is_asked_for) RankSteps();
     for (const std::size_t at : Latest([](const Line& line) { return line.rank > 0; })) Involve(at);
@@ -63,6 +64,28 @@ class FactRanker : Ranking {
   }
 
  private:
+  // The outage or the late span, a few requests that it hit, and the faults and elections of that time.
+  void RankLimit() {
+    if (story().trace) RankSpans();
+    Award(Latest([](const Line& line) { return line.proves; }), kProof);
+    for (const std::size_t at : Latest([](const Line& line) { return line.kind == Kind::kRequest && line.sequel; })) {
+      const Line& result = lines()[*lines()[at].sequel];
+      lines()[at].proves = result.proves;
+      if (result.proves || result.detail == Detail::kEndsOutage) Award({at}, kProof);
+    }
+    const Places told = Latest([](const Line& line) { return line.rank > 0; });
+    if (!told.empty()) std::tie(until_, begin_) = std::tie(told.front(), told.back());
+    const auto meanwhile = [this](Test test) {
+      Places places = Latest(test);
+      std::erase_if(places, [this](std::size_t at) { return !IsMeanwhile(at); });
+      return FromBothEnds(places);
+    };
+    Award(meanwhile([](const Line& line) { return IsFault(line) && line.rank == 0; }), kNearFaults);
+    Award(meanwhile([](const Line& line) { return line.kind == Kind::kRole; }), kLeaders);
+    for (Line& line : lines()) line.effects.clear();
+    CountAbove(kEssential);
+  }
+
   // --- a span or a trace ---
 
   void RankSpans() {

@@ -16,6 +16,7 @@
 #include "tools/explaining/brief_messages.h"
 #include "tools/explaining/delivery_marks.h"
 #include "tools/explaining/line_reader.h"
+#include "tools/explaining/outage_lines.h"
 #include "tools/explaining/step_lines.h"
 #include "tools/support/number_text.h"
 
@@ -28,8 +29,13 @@ std::uint64_t FirstStepOf(const Ending& ending) { return ending.event - std::min
 
 class ProtocolReader : LineReader {
  public:
-  ProtocolReader(const sim::Plan& plan, const sim::Report& report, Story notes, const Ending& ending)
-      : LineReader(report), plan_(plan), ending_(ending), notes_(std::move(notes.lines)) {
+  ProtocolReader(const sim::Plan& plan, const sim::Report& report, Story notes, const Ending& ending,
+                 const std::optional<ToldOutage>& outage)
+      : LineReader(report),
+        plan_(plan),
+        ending_(ending),
+        outage_(outage.value_or(ToldOutage{})),
+        notes_(std::move(notes.lines)) {
     story().nodes = timeline().nodes;
     story().programs.resize(timeline().nodes + timeline().clients);
     story().subject = std::move(notes.subject);
@@ -51,6 +57,7 @@ class ProtocolReader : LineReader {
       AddLostRecords();
       ReadNotes();
       ReadRoles();
+      ReadOutage();
       for (auto [lost, end] = lost_.equal_range(number); lost != end; ++lost) Add(std::move(lost->second));
     }
     return std::move(story());
@@ -109,6 +116,22 @@ class ProtocolReader : LineReader {
       default:
         return;
     }
+  }
+
+  // Each end of the outage gets a line after the last event of its instant. An outage may last until the run ends.
+  void ReadOutage() {
+    const std::vector<sim::Timeline::Event>& events = timeline().events;
+    const auto is_now = [&](core::Duration time) {
+      return events[event()].time <= time && event() + 1 < events.size() && time < events[event() + 1].time;
+    };
+    const auto add = [&](core::Duration time, std::string text) {
+      Line& line = Add(Kind::kFault, {}, std::move(text));
+      line.time = time;
+      line.detail = Detail::kInstant;
+      line.proves = true;
+    };
+    if (outage_.has_period() && is_now(outage_.period.from)) add(outage_.period.from, outage_.BeginWords());
+    if (outage_.has_period() && is_now(outage_.period.until)) add(outage_.period.until, "the outage ends");
   }
 
   // --- disks ---
@@ -288,6 +311,7 @@ class ProtocolReader : LineReader {
 
   const sim::Plan& plan_;
   const Ending& ending_;
+  ToldOutage outage_;
   std::vector<Line> notes_;
   std::size_t note_ = 0, state_ = 0;  // the first that are unread
   std::uint64_t first_step_ = FirstStepOf(ending_);
@@ -302,26 +326,6 @@ class ProtocolReader : LineReader {
   std::set<Lane> restarted_, losers_;  // in this event
   std::uint64_t lost_records_ = 0, records_ = 0;
 };
-
-// No single request proves that too many have failed. A sample from the whole run shows where most of them are.
-void MarkFailedRequests(Story& story) {
-  constexpr std::size_t kShown = 4;
-  std::vector<Line*> failed;
-  for (Line& line : story.lines) {
-    if (line.kind == Kind::kResult && line.failed) failed.push_back(&line);
-  }
-  for (std::size_t part = 0; part < kShown && !failed.empty(); ++part)
-    failed[(2 * part + 1) * failed.size() / (2 * kShown)]->proves = true;
-}
-
-// Exporters have no failed requests to show, so the faults in that time stand for them.
-void MarkLongestOutage(const sim::ServiceReport& service, Story& story) {
-  for (Line& line : story.lines) {
-    const bool is_change = line.kind == Kind::kFault || line.kind == Kind::kStop || line.kind == Kind::kStart;
-    line.proves |=
-        is_change && line.time >= service.longest_from && line.time <= service.longest_from + service.longest;
-  }
-}
 
 // The invariant has kept this mistake until the end of the run, so no breach has marked its fact.
 void MarkEarlyMistake(const core::Details& details, Story& story) {
@@ -351,7 +355,8 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
   std::vector<Line> collector_steps;
   std::ranges::copy_if(notes.lines, std::back_inserter(collector_steps), is_of_step);
   std::erase_if(notes.lines, is_of_step);
-  Story story = ProtocolReader(plan, report, std::move(notes), ending).Read();
+  const std::optional<ToldOutage> outage = ending.is_violation ? ToldOutage::Of(report) : std::nullopt;
+  Story story = ProtocolReader(plan, report, std::move(notes), ending, outage).Read();
   std::vector<Lane> blamed;
   if (ending.is_asked_for) {
     blamed = timeline.events[ending.event].places;
@@ -366,16 +371,15 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
   if (ending.tells_effects && ending.is_violation && ending.event == report.violation->event)
     AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
   Conclude(story, ending.event, report, history, seen);
-  if (ending.is_violation && report.violation->monitor == kAvailability) {
-    MarkFailedRequests(story);
-    if (report.spans) MarkLongestOutage(*report.service, story);
-  }
+  if (outage) MarkRequests(*outage, story);
   if (ending.is_violation) {
     const core::Details& details = report.violation->details;
     if (details.cause_at && !details.nodes.empty()) MarkEarlyMistake(details, story);
     story.decisive = DecisiveValuesOf(report.violation->explanation);
   }
-  RankFacts(story, blamed, ending);
+  Ending ranked = ending;
+  ranked.is_of_limit = outage || (ending.is_violation && report.violation->monitor == kSpanDelay);
+  RankFacts(story, blamed, ranked);
   ShortenMessages(story);
   return story;
 }

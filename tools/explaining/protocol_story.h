@@ -62,7 +62,8 @@ struct Ending {
   bool is_asked_for = false;
   bool is_violation = false;
   bool tells_effects = false;
-  bool is_at_node = false;  // a step of a node has violated the invariant, not a check of the whole cluster
+  bool is_at_node = false;   // a step of a node has violated the invariant, not a check of the whole cluster
+  bool is_of_limit = false;  // on outages or delays, which the last steps of the run do not explain
 };
 
 // `report` must have a timeline.

@@ -13,6 +13,7 @@
 #include "protocols/tracing/span.h"
 #include "tools/binding/observer.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/outage_lines.h"
 #include "tools/explaining/protocol_story.h"
 
 namespace tools::story {
@@ -36,8 +37,9 @@ class SubjectFinder {
     ++crashes_[node];
   }
   template <class F>
-  void On(core::NodeId node, const F& f, core::TrueTime /*now*/) {
+  void On(core::NodeId node, const F& f, core::TrueTime now) {
     if constexpr (core::AlternativeOf<F, invariants::LedgerFact>) logs_.Observe(node, f);
+    now_ = now.time_since_epoch();
     Count(node, f);
     if (!breach_.monitor || breach_.monitor->HandlerOf(invariants::TagOf<F>()) == nullptr) return;
     if (breach_.node == node && breach_.event == CurrentEvent()) breaking_[breach_.invariant] = SubjectOf(f);
@@ -69,6 +71,18 @@ class SubjectFinder {
     return Alone(FirstStuck(NodesOf(violation)));
   }
 
+  // The first span that waited for the end of the outage, or was given up during it.
+  [[nodiscard]] std::optional<SpanSubject> WaitingIn(const ToldOutage& outage) const {
+    const auto waits_until = [&](core::Duration time) {
+      return First([&](const Emitted& span) {
+        const core::Duration passed = outage.level->is_first ? span.confirmed_at : span.ended_at;
+        return span.emitted_at >= outage.period.from && span.emitted_at < outage.period.until && passed >= time;
+      });
+    };
+    const Emitted* const span = waits_until(outage.period.until);
+    return Alone(span != nullptr ? span : waits_until(outage.period.from));
+  }
+
   [[nodiscard]] std::optional<SpanSubject> FirstLost() const {
     if (const Emitted* dropped = First([](const Emitted& span) { return span.is_dropped && !span.has_ended; }))
       return Alone(dropped);
@@ -87,6 +101,7 @@ class SubjectFinder {
     bool is_released = false;   // by its application
     bool is_dropped = false;    // a copy of it, by any node
     bool has_ended = false;     // it was stored or sampled out
+    core::Duration emitted_at{}, confirmed_at = core::Duration::max(), ended_at = core::Duration::max();
   };
   struct Breached {
     std::unique_ptr<invariants::Monitor> monitor;  // only to ask what it hears
@@ -154,9 +169,14 @@ class SubjectFinder {
   template <class F>
   void Count(core::NodeId node, const F& f) {
     if constexpr (std::is_same_v<F, facts::SpanEmitted>) {
-      spans_.TryEmplace(KeyOf(f.content), {f.trace, f.span, node, CrashesOf(node)});
+      spans_.TryEmplace(KeyOf(f.content),
+                        {.trace = f.trace, .id = f.span, .node = node, .crashes = CrashesOf(node), .emitted_at = now_});
     } else if constexpr (requires { f.content; }) {
-      if (Emitted* span = spans_.Find(KeyOf(f.content))) Change(f, *span);
+      Emitted* const span = spans_.Find(KeyOf(f.content));
+      if (span == nullptr) return;
+      Change(f, *span);
+      if (std::is_same_v<F, facts::SpanConfirmed>) span->confirmed_at = std::min(span->confirmed_at, now_);
+      if (span->has_ended) span->ended_at = std::min(span->ended_at, now_);
     }
   }
   template <class F>
@@ -174,6 +194,7 @@ class SubjectFinder {
   core::FingerprintMap<Emitted> spans_;  // in the order of their emission
   invariants::LogViews logs_;            // for the copies of spans in tiers
   std::map<core::NodeId, std::uint32_t> crashes_;
+  core::Duration now_{};
   Breached breach_;                                             // until the fact that follows it
   std::map<std::string, std::optional<SpanSubject>> breaking_;  // by invariant
 };
@@ -190,6 +211,8 @@ absl::StatusOr<sim::Report> FindSubject(ObservedRun run, const Question& questio
     const absl::StatusOr<SpanSubject> asked = finder.Asked(question);
     if (!asked.ok()) return asked.status();
     subjects.found = *asked;
+  } else if (const std::optional<ToldOutage> outage = ToldOutage::Of(*report); outage && question.empty()) {
+    subjects.found = finder.WaitingIn(*outage);
   } else if (question.empty()) {
     subjects.found = report->violation ? finder.Of(*report->violation) : finder.FirstLost();
   }

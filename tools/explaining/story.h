@@ -73,7 +73,8 @@ enum class Detail : std::uint8_t {
   kStep,            // of a message or timer that is told as it prints
   kCheckpoint,      // or a snapshot
   kFinalState,
-  kStall,  // one of the few that a shrunk run has
+  kStall,       // one of the few that a shrunk run has
+  kEndsOutage,  // of the first result that succeeds after one
 };
 
 // Identifies the object of a fact: a term, an entry, a session. Lines with a common topic belong together.

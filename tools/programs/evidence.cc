@@ -122,6 +122,20 @@ facts::SuccessesCounted EvidenceLog::Successes(sim::Ratio required) const {
     counted.ended += operation.all.tried;
   }
   for (const auto& [client, caller] : callers_) counted.ended -= caller.sequence ? 1 : 0;
+  // Successful reads must not hide that writes fail, nor the other way round.
+  for (const std::string_view name : {std::string_view(kReadOperation), std::string_view(kWriteOperation)}) {
+    const auto kind = operations_.find(std::string(name));
+    if (kind == operations_.end()) continue;
+    const auto is_open = [name](const auto& entry) {
+      return entry.second.sequence && entry.second.task.operation == name;
+    };
+    const std::uint64_t ended =
+        kind->second.all.tried - static_cast<std::uint64_t>(std::ranges::count_if(callers_, is_open));
+    if (kind->second.all.shown * counted.ended >= counted.succeeded * ended) continue;
+    counted.succeeded = kind->second.all.shown;
+    counted.ended = ended;
+    counted.operations = name == kReadOperation ? "reads" : "writes";
+  }
   return counted;
 }
 

@@ -66,6 +66,22 @@ class AnswersWriter {
     if (trial.too_early > 0) out_.Whole("decided_too_early", trial.too_early);
     if (trial.is_cut) out_.Flag("ended_at_first_loss", true);
     Optional("growth", trial.growth);
+    WriteDelay(trial.delays);
+    out_.EndObject();
+  }
+
+  // Until a span is stored. A percentile is null if it is among the spans that never were.
+  void WriteDelay(const sim::Delays& delays) {
+    const auto write = [this](std::string_view key, core::Duration delay) {
+      if (delay != sim::Delays::kNever) return out_.Time(key, delay);
+      out_.Key(key);
+      out_.Null();
+    };
+    out_.Key("delay");
+    out_.BeginObject();
+    write("median_ns", delays.Median());
+    write("p99_ns", delays.Percentile(99));
+    write("longest_ns", delays.Longest());
     out_.EndObject();
   }
 

@@ -48,6 +48,12 @@ std::string DamageText(const Subject& subject, const Sample& sample) {
   return text;
 }
 
+// Only for runs without a loss, in which every span has arrived.
+std::string DelayText(const sim::Delays& delays) {
+  return absl::StrCat("stored after ", Rounded(delays.Median()), " (median), ", Rounded(delays.Percentile(99)),
+                      " (99th percentile), at most ", Rounded(delays.LongestEnded()));
+}
+
 std::string CausesText(const Sample& sample) {
   std::vector<std::string> causes;
   for (const auto& [tier, reason] : CausesOf(sample)) causes.push_back(absl::StrCat(reason, " at ", tier));
@@ -150,11 +156,17 @@ class AnswersPage {
       Add(label,
           is_steady ? damage + " in " + core::FormatDuration(std::ranges::min(sample, {}, &Trial::load).load) : damage);
     }
+    if (is_steady || answer.limit) AddDelay(sample);
     if (const auto& growth = sample[Worst(sample)].growth) Add("", GrowthText(*growth));
     if (answer.diagnosis.limit) Add("  limit", SettingText(*answer.diagnosis.limit, "not set"));
     if (answer.diagnosis.cure) AddCure(*answer.diagnosis.cure);
     if (is_steady && !answers_.presumed.empty() && answers_.questions > 1)
       Add("", "All answers below presume this fix.");
+  }
+
+  void AddDelay(const Sample& sample) {
+    const sim::Delays delays = DelaysOf(sample);
+    if (delays.count() > 0 && delays.never() == 0) Add("  delay", DelayText(delays));
   }
 
   // The arguments are the first rows of the last two answers.
@@ -172,7 +184,11 @@ class AnswersPage {
         cure.stress.amount == 0 ? "" : " for " + AmountText(cure.stress.question, cure.stress.amount);
     const std::string effect =
         cure.changes.empty() ? "" : "with " + Numbers(cure.changes) + ": " + DamageText(subject_, cure.sample);
-    if (cure.complete) return Add("  fix" + goal, effect);
+    if (cure.complete) {
+      Add("  fix" + goal, effect);
+      if (cure.stress.amount != 0) AddDelay(cure.sample);
+      return;
+    }
     const char* const none = cure.lacks_budget ? "not known; a larger --budget seeks one" : "none found";
     const std::string why = cure.obstacle.empty() ? none : "none, since " + cure.obstacle;
     Add("  fix" + goal, effect.empty() ? why : why + "; " + effect);
@@ -252,6 +268,7 @@ class AnswersPage {
     if (!requirement.doubt.empty()) lines.push_back(requirement.doubt);
     for (const std::string& gap : requirement.gaps) lines.push_back("not modelled: " + WithoutFolder(gap));
     if (requirement.fulfilment != Fulfilment::kMet || answers_.answers.empty()) return lines;
+    if (requirement.delays.count() > 0) lines.push_back("spans are " + DelayText(requirement.delays));
     const Answer& steady = answers_.answers.front();
     if (const std::string traces = SpreadText(steady.sample, &Trial::too_early, "trace"); !traces.empty()) {
       const auto& limit = steady.diagnosis.limit;

@@ -25,6 +25,7 @@ Fulfilment DecideCase(Trials& trials, const Stress& stress, Requirement& require
   Fulfilment fulfilment = FulfilmentOf(sample);
   if (fulfilment == Fulfilment::kUndecided) requirement.doubt = sample[Worst(sample)].doubt;
   if (stress.question == Question::kPeak) requirement.growth = sample.front().readings.growth;
+  if (stress.question != Question::kSteady || requirement.cases.size() == 1) requirement.delays.Add(DelaysOf(sample));
   if (fulfilment != Fulfilment::kMissed) return fulfilment;
   const auto topology = trials.With({}).value().traces->topology;
   const bool needs_load = std::ranges::none_of(

@@ -27,6 +27,7 @@ struct Requirement {
   std::optional<Growth> growth{};  // during a peak
   std::vector<KnownDefect> defects{};
   std::vector<Margin> margins{};
+  sim::Delays delays{};  // of its cases with a fault, or else of the one without
 };
 
 // Fills in everything but the margins. `faults` are the cases with a fault.

@@ -1,4 +1,5 @@
 #include "tools/sizing/trial_run.h"
+#include "sim/service_levels.h"
 
 #include <algorithm>
 #include <chrono>
@@ -82,6 +83,8 @@ using LoadObserver =
 void CountSpans(const sim::Report& report, Trial& trial) {
   trial.emitted = report.spans->emitted;
   trial.stored = report.tiers->destinations.front().stored;
+  if (const std::optional<sim::SpanDelays>& delays = report.levels->delays)
+    trial.delays = delays->stages[static_cast<std::size_t>(sim::SpanStage::kStored)];
   trial.split = report.tiers->traces.split;
   trial.partial = report.tiers->traces.partial;
   trial.too_early = report.tiers->traces.decided_too_early;

@@ -146,6 +146,12 @@ std::vector<LossCause> CausesOf(const Sample& sample) {
   return causes;
 }
 
+sim::Delays DelaysOf(const Sample& sample) {
+  sim::Delays all;
+  for (const Trial& trial : sample) all.Add(trial.delays);
+  return all;
+}
+
 std::size_t Worst(const Sample& sample) {
   const auto damage = [](const Trial& t) {
     return std::tuple(t.lost, t.fails(), !t.doubt.empty(), t.too_early, t.split, t.partial);

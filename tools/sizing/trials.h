@@ -20,6 +20,7 @@
 
 #include "absl/status/statusor.h"
 #include "scenarios/format/load.h"
+#include "sim/delays.h"
 #include "tools/experiments/seeds.h"
 #include "tools/import/import.h"
 #include "tools/sizing/gauges.h"
@@ -69,6 +70,7 @@ struct Trial {
   Readings readings{};
   std::optional<Growth> growth{};  // only if that is a failure
   std::uint64_t too_early = 0;     // traces that were dropped before the span for which a policy wants them
+  sim::Delays delays{};            // of the spans, until they are stored
 
   [[nodiscard]] bool fails() const { return lost > 0 || growth; }
   [[nodiscard]] bool lossless() const { return !fails() && doubt.empty(); }
@@ -78,6 +80,8 @@ using Sample = std::vector<Trial>;  // a trial for each seed
 
 // The causes of all losses, the largest first.
 std::vector<LossCause> CausesOf(const Sample& sample);
+// Of all trials together.
+sim::Delays DelaysOf(const Sample& sample);
 // The position of the trial with the most damage.
 std::size_t Worst(const Sample& sample);
 

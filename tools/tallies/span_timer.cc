@@ -3,9 +3,11 @@
 #include <algorithm>
 #include <bit>
 #include <cstddef>
+#include <utility>
 
 #include "invariants/span_ledger.h"
 #include "protocols/core/check.h"
+#include "protocols/core/likely.h"
 #include "tools/tallies/span_tally.h"
 
 namespace tools {
@@ -107,7 +109,7 @@ SpanTimer::Block* SpanTimer::BlockOf(std::uint32_t word) {
 
 void SpanTimer::Store(core::NodeId node, invariants::SpanSet::Word spans, core::TrueTime now) {
   const std::uint32_t replica = core::Number(node) - backend_.first;
-  if (core_chosen_at_) LookAtHealth(*core_chosen_at_);
+  CatchUp(now);
   Block* const block = BlockOf(spans.index);
   if (block == nullptr || replica >= backend_.nodes) return;
   const std::uint64_t awaited = spans.bits & block->pending[span_timer::Place(sim::SpanStage::kEverywhere)];
@@ -191,28 +193,25 @@ void SpanTimer::On(core::NodeId /*node*/, const facts::StoreShared& /*f*/, std::
   if (backend_.destination == facts::kBackend) backend_.has_replicas = false;
 }
 
-void SpanTimer::On(core::NodeId node, const facts::StoreEmptied& /*f*/, std::uint32_t /*span*/,
-                   core::TrueTime /*now*/) {
+void SpanTimer::On(core::NodeId node, const facts::StoreEmptied& /*f*/, std::uint32_t /*span*/, core::TrueTime now) {
   const std::uint32_t replica = core::Number(node) - backend_.first;
   if (replica >= backend_.nodes) return;
-  if (core_chosen_at_) LookAtHealth(*core_chosen_at_);
+  CatchUp(now);
   for (std::uint32_t place = 0; place < spreading_count_; ++place) spreading_[place].held[replica] = 0;
 }
 
 // After a crash, a node stores its spans again.
 void SpanTimer::On(core::NodeId node, const facts::Crashed& /*f*/, std::uint32_t span, core::TrueTime now) {
   On(node, facts::StoreEmptied{}, span, now);
-  SetAilment(node, kDown, true);
-  LookAtHealth(now);
+  SetAilment(node, kDown, true, now);
 }
 
-void SpanTimer::On(core::NodeId node, const facts::Restarted& /*f*/, std::uint32_t /*span*/, core::TrueTime /*now*/) {
-  SetAilment(node, kDown, false);
+void SpanTimer::On(core::NodeId node, const facts::Restarted& /*f*/, std::uint32_t /*span*/, core::TrueTime now) {
+  SetAilment(node, kDown, false, now);
 }
 
 void SpanTimer::On(core::NodeId node, const facts::PauseChanged& f, std::uint32_t /*span*/, core::TrueTime now) {
-  SetAilment(node, kPaused, f.is_paused);
-  LookAtHealth(now);
+  SetAilment(node, kPaused, f.is_paused, now);
 }
 
 // As for the count of stored spans, the latest membership of any node counts.
@@ -225,34 +224,34 @@ void SpanTimer::On(core::NodeId /*node*/, const facts::MembershipAdopted& f, std
   members_ = f.membership;
   // A membership cannot list the learners beyond its first 64 nodes.
   for (std::uint32_t node = 0; node < std::min(backend_.nodes, core::Membership::kChangeable); ++node)
-    SetAilment(core::NodeId{node}, kRemoved, !f.membership.Contains(core::NodeId{node}));
-  LookAtHealth(now);
+    SetAilment(core::NodeId{node}, kRemoved, !f.membership.Contains(core::NodeId{node}), now);
 }
 
-// The engine names the nodes of the core one by one, so the next other fact must look at them.
 void SpanTimer::On(core::NodeId node, const facts::InCore& /*f*/, std::uint32_t /*span*/, core::TrueTime now) {
   if (backend_.destination != facts::kBackend) return;
-  if (!core_chosen_at_) {
-    for (std::uint8_t& ailments : ailments_) ailments |= kOutsideCore;
-  }
-  ailments_[core::Number(node)] &= static_cast<std::uint8_t>(~kOutsideCore);
-  core_chosen_at_ = now;
+  for (std::uint32_t other = 0; !has_core_ && other < backend_.nodes; ++other)
+    SetAilment(core::NodeId{other}, kOutsideCore, true, now);
+  has_core_ = true;
+  SetAilment(node, kOutsideCore, false, now);
 }
 
-void SpanTimer::SetAilment(core::NodeId node, Ailment ailment, bool has_it) {
-  if (core_chosen_at_) LookAtHealth(*core_chosen_at_);
+void SpanTimer::SetAilment(core::NodeId node, Ailment ailment, bool has_it, core::TrueTime now) {
   const std::uint32_t replica = core::Number(node) - backend_.first;
   if (replica >= backend_.nodes) return;
+  CatchUp(now);
   ailments_[replica] = static_cast<std::uint8_t>(has_it ? ailments_[replica] | ailment : ailments_[replica] & ~ailment);
+  changed_at_ = now;
 }
 
-// From the back, since a block that is done trades places with the last one.
-void SpanTimer::LookAtHealth(core::TrueTime now) {
-  core_chosen_at_.reset();
+// Nodes that fail together do so one by one, and the last of them must not count as all healthy ones. So the spans are
+// looked at only once time has moved on. The loop runs backwards, since a finished block trades places with the last.
+void SpanTimer::CatchUp(core::TrueTime now) {
+  if (core::Usually(now <= changed_at_)) return;
+  const core::TrueTime then = std::exchange(changed_at_, core::TrueTime::max());
   for (std::uint32_t left = spreading_count_; left > 0; --left) {
     Block& block = blocks_[spreading_[left - 1].block];
     const std::uint64_t unstored = block.pending[span_timer::Place(sim::SpanStage::kStored)];
-    Spread(block, block.pending[span_timer::Place(sim::SpanStage::kEverywhere)] & ~unstored, now);
+    Spread(block, block.pending[span_timer::Place(sim::SpanStage::kEverywhere)] & ~unstored, then);
   }
 }
 
@@ -260,7 +259,7 @@ void SpanTimer::LookAtHealth(core::TrueTime now) {
 
 void SpanTimer::Finish(const invariants::SpanSet& lost, const invariants::SpanIndex& index, core::TrueTime now,
                        sim::ServiceLevels& levels) {
-  if (core_chosen_at_) LookAtHealth(*core_chosen_at_);
+  CatchUp(core::TrueTime::max());
   for (const std::uint32_t place : places_) {
     for (std::size_t stage = 0; place != kNone && stage < sim::kSpanStageNames.size(); ++stage) {
       const Block& block = blocks_[place];

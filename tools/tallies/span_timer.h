@@ -84,8 +84,8 @@ class SpanTimer {
   void Reach(Block& block, sim::SpanStage stage, std::uint64_t spans, core::TrueTime now);
   void Count(const Block& block, std::uint32_t bit, const sim::ServiceObserver::Span& span, bool is_late);
   void Release(Block& block);
-  void SetAilment(core::NodeId node, Ailment ailment, bool has_it);
-  void LookAtHealth(core::TrueTime now);
+  void SetAilment(core::NodeId node, Ailment ailment, bool has_it, core::TrueTime now);
+  void CatchUp(core::TrueTime now);
 
   const sim::Plan& plan_;
   Backend backend_;
@@ -103,7 +103,8 @@ class SpanTimer {
   std::vector<std::uint8_t> ailments_;     // by node of the backend
   std::optional<core::Index> membership_;  // the index of `members_`
   core::Membership members_;
-  std::optional<core::TrueTime> core_chosen_at_;  // until all of the core's nodes are known
+  bool has_core_ = false;
+  core::TrueTime changed_at_ = core::TrueTime::max();  // of `ailments_`, until CatchUp has looked at them
 
   std::vector<sim::SpanDelays::ByStage> delays_;  // by region
   sim::LateSpans late_;

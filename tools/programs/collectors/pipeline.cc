@@ -16,6 +16,7 @@
 #include "tools/programs/services/span_audit.h"
 #include "tools/programs/wire/otlp_http.h"
 #include "tools/programs/workload.h"
+#include "tools/tallies/span_timer.h"
 
 namespace tools::programs {
 namespace {
@@ -23,6 +24,7 @@ namespace {
 // Counts spans as in any run with collectors, and also those that the programs took and did not deliver.
 struct PipelineTally {
   SpanTally spans;
+  std::optional<SpanTimer> timer;
   invariants::PipelineView view;
   invariants::SpanSet arrived;
   const invariants::LogViews* logs = nullptr;  // of the panel; null: no span was emitted
@@ -53,8 +55,12 @@ struct PipelineCounter {
   PipelineTally* tally;
 
   template <class F>
-  invariants::Ruling On(core::NodeId node, const F& f, const invariants::LogViews& logs) {
+  invariants::Ruling On(core::NodeId node, const F& f, const invariants::LogViews& logs, core::TrueTime now) {
     tally->logs = &logs;
+    const std::uint32_t span = logs.ledger().span();
+    if constexpr (std::is_same_v<F, facts::SpanEmitted> || std::is_same_v<F, facts::SpanConfirmed>)
+      tally->timer->On(node, f, span, now);
+    if constexpr (std::is_same_v<F, facts::SpanAcknowledged>) tally->timer->On(node, facts::SpanStored{}, span, now);
     tally->spans.On(node, f, logs);
     if constexpr (std::is_same_v<F, facts::ExportAcknowledged>) tally->view.exports.push_back({f});
     if constexpr (std::is_same_v<F, facts::SpanConfirmed>) tally->view.Confirm(logs.ledger().span());
@@ -92,6 +98,8 @@ class PipelineWorkload final : public Workload {
       : setup_(setup), plan_(setup.plan), connections_(Connect(plan_)), circumstances_{plan_, connections_} {
     const collector::Traffic& traffic = *setup.job.traffic;
     Configure(traffic);
+    tally_.timer.emplace(plan_, SpanTimer::Backend{.first = plan_.nodes, .nodes = 1},
+                         setup.job.extras.service_observer);
     pipeline_.evidence = &setup.evidence;
     pipeline_.calls_roll = AllMembersHeal(plan_);
     setup.nodes = pipeline_.nodes;
@@ -150,6 +158,11 @@ class PipelineWorkload final : public Workload {
     sim::SpanCounts& spans = report.spans.emplace(tally_.Counts());
     for (const tracing::RecordedExport& recorded : pipeline_.traffic->recorded)
       spans.read += recorded.batch.spans().size();
+    if (tally_.logs != nullptr && report.levels) {
+      const invariants::SpanLedger& ledger = tally_.logs->ledger();
+      tally_.timer->Finish(tally_.spans.LostSpans(ledger), ledger.index(), core::TrueTime{report.simulated},
+                           *report.levels);
+    }
     for (const auto& [kind, text] : pipeline_.troubles) report.notes.push_back({"cluster.programs", text});
     if (report.simulated >= plan_.storm && spans.emitted > 0) AddHint(report);
     setup_.promises().AddTo(report);
@@ -162,6 +175,8 @@ class PipelineWorkload final : public Workload {
     for (const core::Fingerprint& content : pipeline_.sent.ContentsOf(span.trace, span.id)) {
       supply(core::NodeId{span.holder}, facts::SpanSampledOut{content});
       tally_.view.SampleOut(content, tally_.logs->ledger().index());
+      const facts::SpanDiscarded sampled_out{content, facts::kBackend, facts::DiscardReason::kSampledOut};
+      tally_.timer->On(core::NodeId{span.holder}, sampled_out, tally_.logs->ledger().index().Find(content), now_);
     }
   }
 
