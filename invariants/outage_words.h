@@ -1,4 +1,4 @@
-// The sentence with which the limits on availability report a miss.
+// The words with which the limits on availability and on delays report a miss.
 #pragma once
 
 #include <chrono>
@@ -12,12 +12,18 @@
 
 namespace invariants {
 
-// "; the longest outage lasted 20s from 5s", or nothing if there was none.
+// "19.979 s"
+inline std::string SecondsWords(core::Duration time) {
+  constexpr std::int64_t kThousand = 1000;
+  const std::int64_t milliseconds = std::chrono::round<std::chrono::milliseconds>(time).count();
+  return core::Texts(milliseconds / kThousand, ".", std::to_string(kThousand + (milliseconds % kThousand)).substr(1),
+                     " s");
+}
+
+// "; the longest outage lasted 19.979 s from 5.021 s", or nothing if there was none.
 inline std::string LongestOutageWords(core::Duration from, core::Duration length) {
-  const auto rounded = [](core::Duration time) {
-    return core::FormatDuration(std::chrono::round<std::chrono::milliseconds>(time));
-  };
-  return length == core::Duration{} ? "" : "; the longest outage lasted " + rounded(length) + " from " + rounded(from);
+  if (length == core::Duration{}) return "";
+  return "; the longest outage lasted " + SecondsWords(length) + " from " + SecondsWords(from);
 }
 
 // " available for 33.3% of the fault phase, which is less than expect.availability demands"

@@ -22,6 +22,10 @@ std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeContro
   const core::RequestId id = request->id;
   Absorb(wake, 0);
   callers_.Asked(wake.to, id.sequence, physics_.now);
+  if (const Process& server = physics_.processes[first_server_ + request->to];
+      !plan_->programs && (!server.up() || server.pauses > 0 ||
+                           !physics_.network.Carries(ClientEndpoint(wake.to), first_server_ + request->to)))
+    callers_.outages.WaitsAtPausedNode(ClientEndpoint(wake.to));
   if (request->first_probe) control.Tell(EndpointOf(id.client), facts::ProbeSent{});
   Push(physics_.now + plan_->workload.timeout, kClientTimeout, static_cast<std::uint32_t>(id.sequence), wake.to);
   return Asking{id, first_server_ + request->to};

@@ -14,24 +14,25 @@ struct Availability {
 
   static Ruling On(core::NodeId /*nobody*/, const facts::SuccessesCounted& f) {
     constexpr std::uint64_t kBillion = 1'000'000'000;
-    const bool has_time = f.available_per_billion >= f.required_per_billion;
-    if (f.ended == 0 && has_time) return Ruling::Undecided("no operation has ended");
+    if (f.available_per_billion < f.required_per_billion) {
+      return Ruling::Broken(core::Texts(f.unavailable,
+                                        TooLittleTimeWords(f.available_per_billion, "expect.availability"),
+                                        LongestOutageWords(f.outage_from, f.outage_length)));
+    }
+    if (f.ended == 0) return Ruling::Undecided("no operation has ended");
     if (f.succeeded * kBillion < f.required_per_billion * f.ended) {
       return Ruling::Broken(
           core::Texts(f.ended - f.succeeded, " of ", f.ended, " ", f.operations,
                       " failed or timed out, which is more than expect.availability allows",
-                      f.excused == 0 ? "" : core::Texts("; the start or a lost packet excuses another ", f.excused),
-                      LongestOutageWords(f.outage_from, f.outage_length)));
+                      f.excused == 0 ? "" : core::Texts("; the start or a lost packet excuses another ", f.excused)));
     }
-    if (has_time && f.available_per_billion < f.required_per_billion + f.unknown_per_billion) {
+    if (f.available_per_billion < f.required_per_billion + f.unknown_per_billion) {
       return Ruling::Undecided(
           "callers waited too long to show whether the cluster could serve; shorten workload.timeout, or the "
           "exporter's "
           "timeout and backoff");
     }
-    if (has_time) return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
-    return Ruling::Broken(core::Texts(f.unavailable, TooLittleTimeWords(f.available_per_billion, "expect.availability"),
-                                      LongestOutageWords(f.outage_from, f.outage_length)));
+    return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
   }
 };
 

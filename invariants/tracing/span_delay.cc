@@ -6,6 +6,7 @@
 #include <string>
 
 #include "invariants/invariant.h"
+#include "invariants/outage_words.h"
 #include "protocols/core/facts/account_facts.h"
 #include "protocols/core/params.h"
 
@@ -14,7 +15,7 @@ namespace {
 
 std::string Worst(const facts::DelaysCounted& f) {
   if (f.never > 0) return core::Texts(f.never, f.never == 1 ? " was" : " were", " never ", f.stage);
-  return "the slowest took " + core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(f.longest));
+  return "the slowest took " + SecondsWords(f.longest);
 }
 
 struct SpanDelay {

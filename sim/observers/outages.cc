@@ -35,7 +35,10 @@ void Outages::Update(std::uint32_t caller, const CallerUpdate& update, core::Tru
   if (!update.holds) return;
   const bool is_new = update.retried || (update.waits && !state.is_open && !state.pauses);
   if (core::Rarely(is_new)) Asked(caller, now);
-  if (core::Rarely(update.pauses)) Failed(caller, now);  // a refused connection fails in the step in which it begins
+  if (core::Rarely(update.pauses)) {
+    const bool is_refused_connection = is_new;  // it fails in the step in which it begins
+    is_refused_connection&& callers_move_on_ ? FailedAtHome(caller, now) : Failed(caller, now);
+  }
   state.pauses = update.pauses;
   if (!update.waits) state.is_open = false;
 }
@@ -134,7 +137,7 @@ bool Outages::IsSeriesProof() const {
 // nobody asked for long, a fault acted, and the other kind of request was served.
 void Outages::AddToSeries(std::uint32_t caller, core::TrueTime now) {
   const core::TrueTime asked_at = callers_[caller].asked_at;
-  if (!IsProof(caller) || asked_at < served_at_) return;
+  if (!IsProof(caller) || asked_at < served_at_ || (callers_move_on_ && HasMetStoppedNode(caller))) return;
   if (asked_at - series_.ended > rule_.threshold && changed_at_ > series_.last && other_served_at_ > series_.ended) {
     if (IsSeriesProof()) proven_.push_back({series_.first, series_.last});
     series_ = {};
@@ -154,7 +157,7 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   for (std::uint32_t other = 0; other < callers_.size(); ++other) {
     if (other != served && now - callers_[other].asked_at > rule_.threshold) AddToSeries(other, now);
   }
-  const bool is_held = is_served && IsProof(served) && !callers_[served].met_pause;
+  const bool is_held = is_served && IsProof(served) && !HasMetStoppedNode(served);
   const core::TrueTime asked_at = is_held ? std::max(callers_[served].asked_at, served_at_) : now;
   std::vector<Period> proven = std::exchange(proven_, {});
   if (disabled_since_) proven.push_back({*disabled_since_, now});

@@ -40,6 +40,10 @@ class Outages {
   // One more caller at this endpoint, for a collector with several attempts at a time.
   std::uint32_t AddCaller(std::uint32_t endpoint);
 
+  // The callers try another node after a failure, and Disabled is told when none is left. An attempt that met a stopped
+  // or unreachable node then says nothing of the others.
+  void LetCallersMoveOn() { callers_move_on_ = true; }
+
   // For an application, which tells of its attempts through facts.
   void Update(std::uint32_t caller, const CallerUpdate& update, core::TrueTime now);
 
@@ -56,7 +60,8 @@ class Outages {
   void Left(std::uint32_t caller) { callers_[caller] = {}; }
   // A link has lost a packet by chance, and no fault had a part in that.
   void LostPacket(std::uint32_t from, std::uint32_t to, core::TrueTime now) { lost_at_[from] = lost_at_[to] = now; }
-  void WaitsAtPausedNode(std::uint32_t caller) { callers_[caller].met_pause = true; }
+  void MetStoppedNode(std::uint32_t caller) { callers_[caller].met_stopped_node = true; }
+  [[nodiscard]] bool HasMetStoppedNode(std::uint32_t caller) const { return callers_[caller].met_stopped_node; }
   // Until the first fault or answer, the cluster is still starting.
   void FaultBegan(core::TrueTime now);
   // Whether too few nodes run and reach each other, or none of them reaches a caller. Call it whenever a fault acts.
@@ -87,10 +92,10 @@ class Outages {
  private:
   struct Caller {
     core::TrueTime asked_at{};
-    bool is_open = false;     // an attempt has begun, and not ended
-    bool pauses = false;      // it backs off
-    bool has_failed = false;  // in its previous attempt
-    bool met_pause = false;
+    bool is_open = false;           // an attempt has begun, and not ended
+    bool pauses = false;            // it backs off
+    bool has_failed = false;        // in its previous attempt
+    bool met_stopped_node = false;  // or one that it cannot reach
   };
   // The attempts that began since the last answer, and failed.
   struct Series {
@@ -135,7 +140,7 @@ class Outages {
   core::TrueTime changed_at_{};  // when a fault last acted
   Series series_;
   bool has_failure_ = false;  // since the last answer, also by chance
-  bool has_fault_ = false;
+  bool has_fault_ = false, callers_move_on_ = false;
   std::optional<core::TrueTime> disabled_since_;
   core::TrueTime enabled_at_{};
   bool has_callers_ = false;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -195,6 +196,8 @@ void ServiceMeter::Watch(const Plan& plan, const Physics& physics) {
   state.first_hop.senders = {{callers, state.endpoints - callers}};
   const std::size_t regions = plan.regions.size() > 1 ? plan.regions.size() : 0;
   state.groups.assign(1 + regions, {state.rule, state.endpoints, plan.workload.clients > 0});
+  if (!plan.programs && !plan.workload.sticky && plan.tiers.empty())
+    state.ForEach(std::mem_fn(&Outages::LetCallersMoveOn));
   for (std::uint32_t endpoint = 0; endpoint < state.endpoints; ++endpoint)
     state.regions[endpoint] = physics.network.region(endpoint);
   OutageRule of_collectors = state.rule;
@@ -257,7 +260,10 @@ void ServiceMeter::AskedTo(std::uint32_t client, bool only_reads, core::TrueTime
   State& state = *state_;
   CHECK(state.groups.front().has_kinds());
   const RequestKind kind = state.kinds[client] = only_reads ? RequestKind::kRead : RequestKind::kWrite;
-  state.ForEachGroupOf(client, [&](State::Group& group) { group[kind].Asked(client, now); });
+  state.ForEachGroupOf(client, [&](State::Group& group) {
+    group[kind].Asked(client, now);
+    if (group[RequestKind::kAny].HasMetStoppedNode(client)) group[kind].MetStoppedNode(client);
+  });
 }
 
 void ServiceMeter::Served(std::uint32_t client, core::TrueTime now) {
@@ -285,9 +291,9 @@ void ServiceMeter::LostPacket(std::uint32_t from, std::uint32_t to, core::TrueTi
 
 void ServiceMeter::WaitsAtPausedNode(std::uint32_t endpoint) {
   State& state = *state_;
-  state.ForEachKindOf(endpoint, [endpoint](Outages& outages) { outages.WaitsAtPausedNode(endpoint); });
+  state.ForEachKindOf(endpoint, [endpoint](Outages& outages) { outages.MetStoppedNode(endpoint); });
   for (const service_meter::Connection& connection : state.connections[endpoint]) {
-    if (connection.request) state.later_hops[connection.hop].WaitsAtPausedNode(connection.caller);
+    if (connection.request) state.later_hops[connection.hop].MetStoppedNode(connection.caller);
   }
 }
 

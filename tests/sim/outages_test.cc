@@ -139,10 +139,20 @@ TEST_F(OutagesOfCallers, ADisabledClusterHasAnOutageWhetherOrNotACallerNoticesIt
 
 TEST_F(OutagesOfCallers, AWaitAtAPausedNodeProvesNothingOfTheOthers) {
   Ask({2s});
-  outages.WaitsAtPausedNode(kCaller);
+  outages.MetStoppedNode(kCaller);
   outages.Served(kCaller, TrueTime{4s});
   Serve(5s, 6s);
   EXPECT_EQ(At(40s).unserved, 1s);
+}
+
+TEST_F(OutagesOfCallers, AttemptsAtStoppedNodesProveNothingIfTheCallerMovesOn) {
+  outages.LetCallersMoveOn();
+  for (const Duration time : {1s, 2s, 3s}) {
+    Ask({time});
+    outages.MetStoppedNode(kCaller);
+    outages.Update(kOther, CallerUpdateOf(facts::ExporterLevel{10, true, true, true}), TrueTime{time});
+  }
+  EXPECT_EQ(At(4s).longest, 0s);
 }
 
 TEST_F(OutagesOfCallers, OverlappingProofsCountOnce) {

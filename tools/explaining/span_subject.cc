@@ -71,16 +71,18 @@ class SubjectFinder {
     return Alone(FirstStuck(NodesOf(violation)));
   }
 
-  // The first span that waited for the end of the outage, or was given up during it.
+  // The first span that waited for the end of the outage, or else the first that never got through during it.
   [[nodiscard]] std::optional<SpanSubject> WaitingIn(const ToldOutage& outage) const {
-    const auto waits_until = [&](core::Duration time) {
-      return First([&](const Emitted& span) {
-        const core::Duration passed = outage.level->is_first ? span.confirmed_at : span.ended_at;
-        return span.emitted_at >= outage.period.from && span.emitted_at < outage.period.until && passed >= time;
-      });
+    const auto passed_at = [&](const Emitted& span) {
+      return outage.level->is_first ? span.confirmed_at : span.ended_at;
     };
-    const Emitted* const span = waits_until(outage.period.until);
-    return Alone(span != nullptr ? span : waits_until(outage.period.from));
+    const core::Duration from = outage.period.from, until = outage.period.until;
+    const Emitted* const waiting = First([&](const Emitted& span) {
+      return span.emitted_at < until && passed_at(span) >= until && passed_at(span) != core::Duration::max();
+    });
+    if (waiting != nullptr) return Alone(waiting);
+    return Alone(First(
+        [&](const Emitted& span) { return span.emitted_at >= from && passed_at(span) == core::Duration::max(); }));
   }
 
   [[nodiscard]] std::optional<SpanSubject> FirstLost() const {
