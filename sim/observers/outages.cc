@@ -55,7 +55,7 @@ void Outages::Served(std::uint32_t caller, core::TrueTime now) {
   if (callers_[caller].is_open) NoteEnd(caller, true, now);
   served_at_ = now;
   series_ = {};
-  has_failure_ = false;
+  first_failure_.reset();
   if (core::Rarely(!started_at_)) started_at_ = now;
   callers_[caller] = {};
 }
@@ -81,7 +81,7 @@ void Outages::Failed(std::uint32_t caller, core::TrueTime now) {
   if (!state.is_open) return;
   NoteEnd(caller, false, now);
   AddToSeries(caller, now);
-  has_failure_ = true;
+  first_failure_ = std::min(first_failure_.value_or(state.asked_at), state.asked_at);
   state = {.pauses = state.pauses, .has_failed = IsProof(caller)};
 }
 
@@ -120,12 +120,17 @@ void Outages::Disabled(bool is_disabled, core::TrueTime now) {
 
 void Outages::ShareOutage(Outage outage) {
   const core::TrueTime until{outage.until};
-  if (has_failure_ || HasLongWait(until)) proven_.push_back({core::TrueTime{outage.from}, until});
+  const std::optional<core::TrueTime> since = SuffersSince(until);
+  if (since && *since < until) proven_.push_back({std::max(*since, core::TrueTime{outage.from}), until});
 }
 
-bool Outages::HasLongWait(core::TrueTime now) const {
-  return std::ranges::any_of(
-      callers_, [&](const Caller& caller) { return caller.is_open && now - caller.asked_at > rule_.threshold; });
+std::optional<core::TrueTime> Outages::SuffersSince(core::TrueTime now) const {
+  std::optional<core::TrueTime> since = first_failure_;
+  for (const Caller& caller : callers_) {
+    if (caller.is_open && now - caller.asked_at > rule_.threshold)
+      since = std::min(since.value_or(caller.asked_at), caller.asked_at);
+  }
+  return since;
 }
 
 bool Outages::IsSeriesProof() const {
@@ -170,7 +175,7 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   constexpr int kLongRest = 6;  // thresholds: more than three attempts with the default timeout take
   const core::Duration rest =
       std::min(now, storm_ends_) - std::min(served_at_, storm_ends_) - (level_.unserved - before);
-  if (has_fault_ && rest > kLongRest * rule_.threshold && (has_failure_ || HasLongWait(now))) level_.unknown += rest;
+  if (has_fault_ && rest > kLongRest * rule_.threshold && SuffersSince(now)) level_.unknown += rest;
 }
 
 void Outages::CountUnion(std::vector<Period> periods) {

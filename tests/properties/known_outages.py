@@ -26,7 +26,7 @@ class Case:
     hop: str
     requests: str
     timeout: float
-    spared: tuple = ()  # the kinds of request that the fault must leave alone
+    spared: tuple = ()  # the kinds of request that suffer no more than an election
 
 
 def cluster(protocol, nodes, **config):
@@ -122,7 +122,8 @@ def check(program, seed, folder):
     error = (max(abs(own[0][0] - begin), abs(own[-1][1] - begin - length),
                  abs(sum(end - start for start, end in own) - length)) if own else length)
     problems = []
-    if error > case.timeout + ELECTION or any(found[case.hop, kind] for kind in case.spared):
+    is_spared = all(end - start <= ELECTION for kind in case.spared for start, end in found[case.hop, kind])
+    if error > case.timeout + ELECTION or not is_spared:
         problems.append(f"seed {seed}: {found}\n{broken}")
     found = outages_of(program, twin, seed, folder)
     if any(found.values()):

@@ -213,12 +213,15 @@ class Meter:
             since = until
         return [(begin, end) for begin, end in outages if end - begin > self.threshold]
 
-    def has_suffered(self, attempts, all_attempts, period):
-        """Whether one of the attempts had failed or waited long when the period's end was known."""
-        known = min((one.ended for one in all_attempts if one.served and one.ended >= period[1]), default=self.end)
-        since = max((one.ended for one in attempts if one.served and one.ended < known), default=0)
-        return any(since <= one.ended <= known and not one.served
-                   or one.ended >= known and period[1] - one.began > self.threshold for one in attempts)
+    def shares_of(self, periods, attempts, all_attempts):
+        """Each period from the first of the attempts that had failed or waited long when its end was known."""
+        for begin, end in periods:
+            known = min((one.ended for one in all_attempts if one.served and one.ended >= end), default=self.end)
+            since = max((one.ended for one in attempts if one.served and one.ended < known), default=0)
+            starts = [one.began for one in attempts if since <= one.ended <= known and not one.served
+                      or one.ended >= known and end - one.began > self.threshold]
+            if starts and min(starts) < end:
+                yield max(begin, min(starts)), end
 
     def by_kind(self, attempts, lines, cluster, regions):
         found = {"any": self.outages(attempts, disabled_periods(lines, cluster, regions, ("reads", "writes")))}
@@ -226,7 +229,7 @@ class Meter:
             own = [one for one in attempts if one.kind == kind]
             found[kind] = self.outages(
                 own, disabled_periods(lines, cluster, regions, (kind,)),
-                [period for period in found["any"] if self.has_suffered(own, attempts, period)],
+                list(self.shares_of(found["any"], own, attempts)),
                 [one.ended for one in attempts if one.served and one.kind != kind])
         return found
 

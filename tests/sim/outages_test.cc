@@ -212,7 +212,7 @@ TEST_F(OutagesOfCallers, AnOutageOfAllRequestsCountsOnlyForAKindThatSuffered) {
   EXPECT_EQ(At(5s).longest, 0s);
   Ask({6s});
   outages.TimedOut(kCaller, TrueTime{7s});
-  outages.ShareOutage({6s, 9s});
+  outages.ShareOutage({5s, 9s});
   EXPECT_EQ(At(10s).unserved, 3s);
 }
 
