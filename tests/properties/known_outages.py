@@ -93,7 +93,8 @@ def backend_without_quorum(draw):
 
 def tier_without_nodes(draw):
     kind, (load, timeout) = draw.choice(STOPS), pipeline(draw, 'tiers { name: "gateway" nodes: 2 }')
-    return Case(load + fault(kind, ["tier:gateway"]), load + fault(kind, ["tier:gateway/any"]), "gateway", "any", timeout)
+    whole, one = (load + fault(kind, [target]) for target in ("tier:gateway", "tier:gateway/any"))
+    return Case(whole, one, "gateway", "any", timeout)
 
 
 MAKERS = (too_few_acks, too_few_voters, reads_at_followers, unconfirmed_reads, backend_without_quorum,

@@ -113,7 +113,7 @@ class StaleReads : public testing::Test {
     tally.On({}, facts::Invoked{{core::ClientId{client}, 1}, function, 7, value}, core::TrueTime{time});
   }
   void End(Duration time, std::uint32_t client, std::optional<std::uint64_t> value = {}) {
-    tally.On({}, facts::Returned{{core::ClientId{client}, 1}, value}, core::TrueTime{time});
+    tally.On({}, facts::Returned{{core::ClientId{client}, 1}, value, {}, {}}, core::TrueTime{time});
   }
   std::optional<std::uint64_t> AfterRead(std::optional<std::uint64_t> value) {
     Begin(10s, 2, facts::Operation::kRead);
