@@ -424,7 +424,7 @@ void CompareSession::Conclude() {
   const std::vector<Exhibit> exhibits = ExhibitsWithCommands();
   if (options_.output.json) return Print(ComparisonJson(comparison_, exhibits) + "\n");
   const Style style = StyleOf(options_.output.color);
-  Print(ComparisonText(comparison_, style));
+  Print(ComparisonText(comparison_, style, options_.output.verbose));
   if (options_.output.quiet) return;
   for (const Exhibit& exhibit : exhibits) Print(ExhibitText(exhibit, style));
 }
@@ -532,7 +532,7 @@ void DescribeCompare(Command& command) {
   command.Add("--histories FOLDER", options.histories, "write the history of each run to this folder");
   command.Add("--view FILE", options.view, "write a page with each protocol's run of the first seed, on one time axis");
   command.AddAllowPrograms();
-  command.AddOutput(options.output, "for real collectors beside the model: print the details of every run");
+  command.AddOutput(options.output, "print every row; for real collectors beside the model, the details of every run");
   command.SetFooter(
       "For each seed, the first protocol's run draws the faults. The others get the same windows and victims,\n"
       "so \"leader\" is the same node for all. Every history is checked against every consistency in\n"
@@ -540,8 +540,9 @@ void DescribeCompare(Command& command) {
       ProgramName() +
       " list consistencies`. If there are collectors, their spans are counted.\n"
       "A swarm draws each seed's cluster once; every protocol draws its own parameters to suit it.\n"
-      "An outage is a period in which attempts kept failing and no caller was served. It is measured as in `run`,\n"
-      "and in the same way for every protocol.\n"
+      "The table has the figures that differ, and fits the terminal or $COLUMNS. docs/reference/figures.md defines "
+      "them.\n"
+      "They are measured as in `run`, and in the same way for every protocol.\n"
       "Recovery is the time from the end of the fault phase until a new request is committed, and until each healed\n"
       "node has applied it.\n"
       "A commit is one entry, counted once per cluster. Messages and bytes are those between its nodes.\n"

@@ -1,5 +1,5 @@
 // run --margin: varies one quantity of a scenario, runs each value under all seeds, and reports where each invariant
-// breaks.
+// breaks. It also finds where harm begins that no invariant limits, such as lost spans.
 //
 // Runs continue after a violation, so that one invariant's break does not hide another's. An invariant breaks at a
 // value if any seed breaks it there. It holds there if it made checks and no run was inconclusive.
@@ -34,8 +34,6 @@ namespace {
 
 absl::Status RefusedMargin(const std::string& why) { return absl::InvalidArgumentError("--margin: " + why); }
 
-constexpr core::Duration kLongestStorm = std::chrono::hours(24);
-
 // The options with this value applied as by --set. `storm`: nothing keeps the scenario's own.
 RunOptions OptionsAt(RunOptions options, const MarginRange& range, std::uint64_t value,
                      std::optional<core::Duration> storm = {}) {
@@ -67,6 +65,8 @@ struct ValueRuns {
   std::uint64_t untested = 0;  // runs without a whole window of the varied fault
   std::uint64_t events = 0;
   core::Fingerprint digests{};
+  Findings onsets{};  // by figure
+  Summary summary{};  // only its amounts
 };
 
 bool BreaksAnother(const ValueRuns& runs, const ValueRuns& before) {
@@ -84,6 +84,7 @@ class MarginSession {
         plan_(std::move(plan)),
         fault_(VariedFault::At(report.range.path)),
         search_(report.range.low, report.range.high, report.range.downward),
+        onsets_(search_),
         progress_(options.output.progress),
         report_(std::move(report)) {}
 
@@ -91,6 +92,7 @@ class MarginSession {
 
  private:
   absl::Status Search();
+  [[nodiscard]] std::optional<std::uint64_t> Next() const;
   absl::Status Reach();
   absl::Status Try(std::uint64_t value);
   absl::StatusOr<ValueRuns> RunAt(std::uint64_t value, std::optional<core::Duration> storm);
@@ -114,6 +116,7 @@ class MarginSession {
   std::map<std::uint64_t, ValueRuns> tried_;
   DemandTotals totals_;  // of all values
   MarginSearch search_;
+  MarginSearch onsets_;  // it only narrows the brackets that the values of `search_` give
   Progress progress_;
   MarginReport report_;
 };
@@ -131,10 +134,15 @@ int MarginSession::Run() {
 
 absl::Status MarginSession::Search() {
   if (absl::Status reached = Reach(); !reached.ok()) return reached;
-  while (const std::optional<std::uint64_t> value = search_.Next()) {
+  while (const std::optional<std::uint64_t> value = Next()) {
     if (absl::Status tried = Try(*value); !tried.ok()) return tried;
   }
   return absl::OkStatus();
+}
+
+std::optional<std::uint64_t> MarginSession::Next() const {
+  const std::optional<std::uint64_t> value = search_.Next();
+  return value ? value : onsets_.Narrow(kFinenessShare);
 }
 
 // Lowers the upper end of a range that needs a longer storm.
@@ -173,6 +181,7 @@ absl::Status MarginSession::Try(std::uint64_t value) {
     runs = RunAt(value, StormFor(value, plan_.storm));
   if (!runs.ok()) return runs.status();
   search_.Tell(value, runs->findings);
+  onsets_.Tell(value, runs->onsets);
   report_.runs += runs->runs;
   report_.cut_short += runs->cut_short;
   tried_.emplace(value, *std::move(runs));
@@ -193,27 +202,25 @@ absl::StatusOr<ValueRuns> MarginSession::RunAt(std::uint64_t value, std::optiona
       if (!doubt.empty()) ++all.untested;
     }
     AddRun(report, doubt.empty() ? DoubtAbout(report) : doubt, all.findings);
+    AddOnsets(report, doubt, all.onsets);
+    all.summary.AddAmounts(report);
     totals_[""].Add(report_.runs + all.runs, report);
     all.events += report.events;
     core::Absorb(all.digests, report.digest);
     ShowProgress(value, ++all.runs);
   };
   const CampaignOutcome outcome =
-      RunSeeds(*experiment, {.seeds = report_.seeds, .jobs = options_.jobs, .keep_going = true}, hear,
-               [&] { ShowProgress(value, all.runs); });
+      RunSeeds(*experiment,
+               {.seeds = report_.seeds, .jobs = options_.jobs, .keep_going = true, .extras = {.has_measures = true}},
+               hear, [&] { ShowProgress(value, all.runs); });
   if (!outcome.status.ok()) return outcome.status;
   if (outcome.stopped) return absl::CancelledError();
   return all;
 }
 
-// Nothing if the scenario's own storm contains the fault's first window, delayed by `delay`. A longer storm ends after
-// that window, because `core: "quorum"` never heals some faults that last until its end.
 std::optional<core::Duration> MarginSession::StormFor(std::uint64_t value, core::Duration delay) const {
-  if (!fault_ || !fault_->moves_windows()) return std::nullopt;
-  const core::Duration end = delay + fault_->FirstEnd(plan_, core::Duration(static_cast<core::Duration::rep>(value)));
-  if (end <= plan_.storm) return std::nullopt;
-  return std::min<core::Duration>(std::chrono::floor<std::chrono::seconds>(end) + std::chrono::seconds(1),
-                                  kLongestStorm);
+  if (!fault_) return std::nullopt;
+  return fault_->StormFor(plan_, core::Duration(static_cast<core::Duration::rep>(value)), delay);
 }
 
 void MarginSession::NoteWhatRan() {
@@ -240,9 +247,11 @@ void MarginSession::ShowProgress(std::uint64_t value, std::uint64_t runs) {
 }
 
 void MarginSession::Conclude() {
-  report_.finished = !search_.Next().has_value();
+  report_.finished = !Next().has_value();
   report_.values = search_.tried();
   report_.margins = search_.Margins();
+  report_.onsets = onsets_.Margins();
+  for (const auto& [value, runs] : tried_) report_.readings[value] = ReadingsOf(runs.summary);
   NoteWhatRan();
   for (std::string& unmet : UnmetDemandsText(totals_)) report_.notes.push_back(std::move(unmet));
   if (const Margin* first = FirstBreak())

@@ -43,6 +43,7 @@
 #include "tools/views/assertion_report.h"
 #include "tools/views/campaign_text.h"
 #include "tools/views/debug_text.h"
+#include "tools/views/figure_report.h"
 #include "tools/views/judgement_text.h"
 #include "tools/views/junit.h"
 #include "tools/views/report_json.h"
@@ -178,7 +179,9 @@ int RunSession::Run() {
   CatchInterrupts();
   const std::vector<OutputFile> outputs = OutputsOfRun(options_);
   if (std::ranges::any_of(outputs, [](const OutputFile& output) { return !output.path.empty(); })) OutliveClosedPipe();
-  const sim::RunExtras extras{.reached = &reached_, .capture = many() ? nullptr : exports_.capture()};
+  const sim::RunExtras extras{.reached = &reached_,
+                              .capture = many() ? nullptr : exports_.capture(),
+                              .has_measures = !brief() || NeedsMeasures(experiment_)};
   const CampaignOutcome outcome = RunSeeds(
       experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = extras, .hashes_draws = !many() || !text()},
       [this](const sim::Report& report) { Hear(report); }, [this] { ShowProgress(); });
@@ -214,6 +217,7 @@ void RunSession::PrintOne(const sim::Report& report) {
   if (!text()) return Print(ReportJson(report) + "\n");
   if (many()) return Print(brief() ? BriefSeedLine(report, style_) : SeedLine(plan_, report, style_));
   Print(brief() ? BriefRunText(plan_, report, style_) : RunText(plan_, report, style_, options_.output.verbose));
+  if (!brief()) Print(AllFiguresText(summary_));
   PrintDrawn(report);
 }
 
@@ -255,6 +259,7 @@ void RunSession::Conclude() {
   const bool speak = text() && summary_.runs != 0 && (!options_.output.quiet || exit_code_ != kAsExpected);
   if (speak && kept_ && kept_->violation) ShowViolation();
   if (speak && many()) Print((kept_ ? "\n" : "") + (brief() ? BriefSummaryText : SummaryText)(plan_, summary_, style_));
+  if (speak && many() && !brief()) Print(AllFiguresText(summary_));
   if (speak && (many() || verdict.lacks_violation)) Print(DoubtsText(summary_.demands, max_undecided, false, style_));
   WriteFiles();
   if (const auto& shown = kept_ ? kept_ : unexpected_ ? unexpected_ : first_) Export(shown->seed, &*shown);

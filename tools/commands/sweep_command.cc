@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <map>
+#include <optional>
 #include <string>
 #include <utility>
 #include <vector>
@@ -9,10 +10,12 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
+#include "protocols/core/params.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/size_command.h"
 #include "tools/comparing/margin.h"
+#include "tools/comparing/margin_reach.h"
 #include "tools/experiments/campaign.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
@@ -28,6 +31,7 @@ namespace {
 struct SweepPoint {
   std::string name;
   Experiment experiment;
+  std::optional<core::Duration> storm{};  // if it was lengthened
 };
 
 // A list is used as given. A short range of counts gives every count; any other range gives its ends and round values
@@ -80,8 +84,26 @@ class SweepPoints {
     for (const std::string& value : *values) {
       std::vector<std::string> sets = options_.sets;
       sets.push_back(options_.vary.substr(0, options_.vary.find('=') + 1) + value);
+      const std::optional<core::Duration> storm = StormFor(value);
+      if (storm) sets.push_back("run.duration=" + core::FormatDuration(*storm));
       Add(value.empty() ? "default" : value, options_.scenario(), sets);
+      if (status_.ok()) points_.back().storm = storm;
     }
+  }
+
+  // The longer storm that the varied fault needs with this value, which may be a range of times. Nothing: it fits, or
+  // loading the scenario will report a mistake.
+  [[nodiscard]] std::optional<core::Duration> StormFor(const std::string& value) const {
+    const std::optional<VariedFault> fault = VariedFault::At(options_.vary.substr(0, options_.vary.find('=')));
+    const std::size_t dots = value.rfind("..");
+    const auto time = core::ParseDuration(dots == std::string::npos ? value : value.substr(dots + 2));
+    if (!fault || !time.ok() || *time >= kLongestStorm) return std::nullopt;
+    const auto loaded = Load(options_.scenario(), options_.sets, options_.traces);
+    if (!loaded.ok() || fault->place >= loaded->plan.faults.size()) return std::nullopt;
+    const sim::Plan& plan = loaded->plan;
+    if (!fault->StormFor(plan, *time)) return std::nullopt;
+    // A trigger may fire at any time in the scenario's own storm.
+    return fault->StormFor(plan, *time, plan.faults[fault->place].when ? plan.storm : core::Duration{});
   }
 
   void Add(const std::string& name, const std::string& scenario, const std::vector<std::string>& sets) {
@@ -101,7 +123,7 @@ class SweepPoints {
 std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   std::map<sim::Note, std::vector<std::string>> columns_of;
   std::vector<std::string> notes;
-  for (const auto& [name, summary, counts, requests, incidents] : columns) {
+  for (const auto& [name, summary, counts] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
     if (const std::uint64_t untested = SumOf(summary.demands, &TargetTotals::untested); untested > 0)
       notes.push_back(absl::StrCat("column ", name, ": the faults had no effect, or tested no acknowledged write, in ",
@@ -127,7 +149,7 @@ void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRa
   }
   const std::string varied = options.vary.empty() ? "variant" : options.vary.substr(0, options.vary.find('='));
   Print(absl::StrCat(scenario, " by ", varied, ", seeds ", seeds.first, "..", seeds.last, " added up\n",
-                     SweepTable(columns)));
+                     SweepTable(columns, options.output.verbose)));
   for (const std::string& note : SweepNotes(columns)) Print("note: " + scenarios::Printable(note) + "\n");
 }
 
@@ -151,8 +173,6 @@ int SweepCommand(const SweepOptions& options) {
       column.summary.Add(report);
       is_untested = is_untested || (IsUntested(report) && !LacksEffect(report));  // a value may turn a fault off
       if (report.tiers) AddTierCounts(*report.tiers, column.counts);
-      if (report.requests) column.Add(*report.requests);
-      column.incidents.Add(report);
       show();
     };
     const CampaignOutcome outcome =
@@ -161,6 +181,10 @@ int SweepCommand(const SweepOptions& options) {
     if (!outcome.status.ok()) return PrintErrors(outcome.status);
     if (outcome.stopped) break;
     has_untested_column |= is_untested && SumOf(column.summary.demands, &TargetTotals::tested) == 0;
+    if (point.storm) {
+      const std::string text = "was lengthened to " + core::FormatDuration(*point.storm) + ", so that the fault fits";
+      column.summary.notes[{"run.duration", text}] = column.summary.runs;
+    }
     columns.push_back(std::move(column));
   }
   PrintSweep(options, first.plan.name, seeds, columns);
@@ -182,10 +206,11 @@ void DescribeSweep(Command& command) {
   command.AddSets(options.sets);
   command.Add("--traces PATH", options.traces, "use these recorded traces instead: a file or a folder");
   command.AddAllowPrograms();
-  command.AddOutput(options.output);
+  command.AddOutput(options.output, "print every row, also those that do not differ");
   AddSizeOptions(command, options, false);
   command.SetFooter(
       "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
+      "The table has the figures that differ. A run is lengthened if a varied fault would outlast it.\n"
       "With Collector configurations, or with an option of `size`, it acts as `size`.\n"
       "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short or left spans in "
       "flight.\n"

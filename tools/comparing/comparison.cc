@@ -275,7 +275,6 @@ void ProtocolResult::Add(Play play) {
   if (play.repeated && *play.repeated != play.report.digest) not_deterministic.push_back(play.report.seed);
   cut_short += !play.report.cut_short.empty();
   summary.Add(play.report);
-  incidents.Add(play.report);
   measures.Add(play.measures);
 }
 

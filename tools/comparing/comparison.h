@@ -17,7 +17,6 @@
 #include "invariants/consistency/check.h"
 #include "sim/plan.h"
 #include "sim/report.h"
-#include "tools/comparing/incident_totals.h"
 #include "tools/experiments/seeds.h"
 #include "tools/experiments/summary.h"
 #include "tools/histories/history_recorder.h"
@@ -174,8 +173,7 @@ struct ProtocolResult {
   std::set<std::string> unexpected{};            // the invariants violated in runs that were not as expected
   std::uint64_t doubtful = 0;                    // inconclusive runs that were not as expected
   std::string first_doubt{};
-  std::uint64_t diverged = 0;  // runs that violated convergence or lost a write
-  IncidentTotals incidents{};
+  std::uint64_t diverged = 0;             // runs that violated convergence or lost a write
   std::vector<core::Parameter> timers{};  // that replace its defaults; see fair_timers.h
 
   void Add(Play play);

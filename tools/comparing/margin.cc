@@ -6,12 +6,12 @@
 #include "absl/status/status.h"
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
+#include "tools/comparing/figures.h"
 
 namespace tools {
 namespace {
 
-constexpr std::uint64_t kGridSteps = 5;        // so four values between the ends
-constexpr std::uint64_t kFinenessShare = 100;  // a bracket may be one hundredth of its value
+constexpr std::uint64_t kGridSteps = 5;  // so four values between the ends
 
 absl::Status Want(const std::string& want, std::string_view got) {
   return absl::InvalidArgumentError("want " + want + ", got \"" + std::string(got.substr(0, 100)) + "\"");
@@ -120,6 +120,25 @@ void AddRun(const sim::Report& report, const std::string& doubt, Findings& findi
                       (doubt.empty() ? monitor.name + ": " + monitor.explanation : doubt);
     }
     finding.kind = KindOfFinding(finding);
+  }
+}
+
+void AddOnsets(const sim::Report& report, const std::string& doubt, Findings& onsets) {
+  std::map<std::string_view, Reading> worst;
+  for (const Reading& reading : ReadingsOf(report)) {
+    if (reading.figure->onset.empty()) continue;
+    Reading& so_far = worst.try_emplace(reading.figure->name, reading).first->second;
+    if (reading.value > so_far.value) so_far = reading;
+  }
+  for (const auto& [name, reading] : worst) {
+    MarginResult& onset = onsets[std::string(name)];
+    if (!reading.ShowsHarm()) {
+      ++(doubt.empty() ? onset.held : onset.inconclusive);
+    } else if (onset.violated++ == 0) {
+      onset.seed = report.seed;
+      onset.explanation = reading.ScopeWords();
+    }
+    onset.kind = KindOfFinding(onset);
   }
 }
 

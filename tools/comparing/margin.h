@@ -57,6 +57,10 @@ using Findings = std::map<std::string, MarginResult>;  // by invariant
 // Counts one run. Unless `doubt` is empty, the run counts as inconclusive for each invariant that it did not violate.
 void AddRun(const sim::Report& report, const std::string& doubt, Findings& findings);
 
+// Counts one run for each figure that has an onset. The run "violates" it if any of its readings shows harm, and the
+// explanation names the scope of the worst.
+void AddOnsets(const sim::Report& report, const std::string& doubt, Findings& onsets);
+
 // In a downward search, smallest and largest change places, as do above and below.
 struct Margin {
   std::string invariant;
@@ -69,6 +73,8 @@ struct Margin {
   std::optional<std::uint64_t> inconclusive_at{};
   MarginResult doubted{};  // the result at `inconclusive_at`
 };
+
+inline constexpr std::uint64_t kFinenessShare = 100;  // a bracket may be one hundredth of its value
 
 class MarginSearch {
  public:

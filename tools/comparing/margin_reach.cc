@@ -48,6 +48,16 @@ core::Duration VariedFault::FirstEnd(const sim::Plan& plan, core::Duration value
   return begin + std::max(length, core::Duration{1});
 }
 
+// A longer storm ends after the window, because `core: "quorum"` never heals some faults that last until its end.
+std::optional<core::Duration> VariedFault::StormFor(const sim::Plan& plan, core::Duration value,
+                                                    core::Duration delay) const {
+  if (!moves_windows()) return std::nullopt;
+  const core::Duration end = delay + FirstEnd(plan, value);
+  if (end <= plan.storm) return std::nullopt;
+  return std::min<core::Duration>(std::chrono::floor<std::chrono::seconds>(end) + std::chrono::seconds(1),
+                                  kLongestStorm);
+}
+
 std::string VariedFault::WhyUntested(const sim::Plan& plan, const sim::Report& report) const {
   const sim::FaultPlan& fault = plan.faults[place];
   std::optional<core::Duration> longest;

@@ -4,6 +4,7 @@
 // this would run the same scenario under several names, and report each of them as tolerated.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -17,7 +18,9 @@
 
 namespace tools {
 
-// The fault whose field a margin varies.
+inline constexpr core::Duration kLongestStorm = std::chrono::hours(24);
+
+// The fault whose field a margin or a sweep varies.
 struct VariedFault {
   std::size_t place = 0;
   std::string field;  // "lasts", "params.by"
@@ -28,6 +31,9 @@ struct VariedFault {
   [[nodiscard]] bool moves_windows() const { return field == "lasts" || field == "at" || field == "every"; }
   // When the first window ends if the field has this value. A trigger is assumed to fire without delay.
   [[nodiscard]] core::Duration FirstEnd(const sim::Plan& plan, core::Duration value) const;
+  // A storm that contains that window, delayed by `delay`. Nothing: the plan's own storm does.
+  [[nodiscard]] std::optional<core::Duration> StormFor(const sim::Plan& plan, core::Duration value,
+                                                       core::Duration delay = {}) const;
   // Why this run of `plan` did not test the field's value; empty: it did.
   [[nodiscard]] std::string WhyUntested(const sim::Plan& plan, const sim::Report& report) const;
 };

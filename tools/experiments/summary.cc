@@ -62,9 +62,26 @@ std::size_t PlaceOf(std::string_view name, const Names& names) {
 
 }  // namespace
 
-void Summary::Add(const sim::Report& report) {
+void Summary::AddAmounts(const sim::Report& report) {
   ++runs;
   events += report.events;
+  tools::Add(report.messages, messages);
+  for (const auto& [name, times] : report.announced) {
+    FactTotal& total = announced[name];
+    total.times += times;
+    total.runs += times > 0;
+  }
+  // A swarm may draw other tiers for each run, whose counts do not add up.
+  if (report.tiers && !report.configuration && report.drawn.empty())
+    AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
+  if (report.transactions)
+    AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
+  if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
+  levels.Add(report);
+}
+
+void Summary::Add(const sim::Report& report) {
+  AddAmounts(report);
   if (report.as_expected) ++as_expected;
   if (report.outcome == sim::Outcome::kInconclusive) ++inconclusive;
   if (report.outcome == sim::Outcome::kViolated) {
@@ -74,7 +91,6 @@ void Summary::Add(const sim::Report& report) {
   }
   if (!report.excused.empty()) ++excused;
   halted += report.halted;
-  tools::Add(report.messages, messages);
   Cursor of_monitor(monitors);
   for (const sim::MonitorReport& monitor : report.monitors) tools::Add(monitor, report, of_monitor[monitor.name]);
   Cursor of_fault(faults);
@@ -85,23 +101,12 @@ void Summary::Add(const sim::Report& report) {
     total.spared += fault.spared;
     total.least_effects = std::min(total.least_effects, fault.effects);
   }
-  for (const auto& [name, times] : report.announced) {
-    FactTotal& total = announced[name];
-    total.times += times;
-    total.runs += times > 0;
-  }
   for (const sim::CoverageCell& cell : report.coverage) {
     cells[cell.kind][{cell.role, cell.phase}] += cell.victims;
     const std::size_t role = PlaceOf(cell.role, sim::kRoleNames), phase = PlaceOf(cell.phase, sim::kPhaseNames);
     if (role < sim::kRoleNames.size() && phase < sim::kPhaseNames.size())
       coverage[cell.kind][role][phase] += cell.victims;
   }
-  // A swarm may draw other tiers for each run, whose counts do not add up.
-  if (report.tiers && !report.configuration && report.drawn.empty())
-    AddTierCounts(*report.tiers, tiers ? *tiers : tiers.emplace());
-  if (report.transactions)
-    AddTransactionCounts(*report.transactions, transactions ? *transactions : transactions.emplace());
-  if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
   demands[""].Add(report.seed, report);
   parameters.Add(report.drawn);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];

@@ -16,6 +16,7 @@
 #include "sim/assertion_counts.h"
 #include "sim/report.h"
 #include "sim/roles.h"
+#include "tools/experiments/level_totals.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/tallies/span_totals.h"
 #include "tools/verdicts/demand_totals.h"
@@ -86,8 +87,11 @@ struct Summary {
   std::map<std::string, std::map<std::pair<std::string_view, std::string_view>, std::uint64_t>> cells{};
   SpanTotals spans{};
   DemandTotals demands{};  // of its one target, which has no name
+  LevelTotals levels{};
 
   void Add(const sim::Report& report);
+  // The part of Add that figures are read from.
+  void AddAmounts(const sim::Report& report);
 };
 
 }  // namespace tools

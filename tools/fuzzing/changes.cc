@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <map>
+#include <tuple>
 #include <utility>
 
 #include "absl/numeric/int128.h"
@@ -70,8 +71,28 @@ bool IsClearer(const CounterChange& one, const CounterChange& other) {
   return scaled(one, other) > scaled(other, one);
 }
 
+// Equally clear figures keep the order of their list, in which a whole precedes its scopes.
+bool Precedes(const CounterChange& one, const CounterChange& other) {
+  const auto rank = [](const CounterChange& change) {
+    return std::tuple(change.verdict(), !change.reading,
+                      change.reading ? change.reading->figure->impact : Figure::Impact{});
+  };
+  if (rank(one) != rank(other)) return rank(one) < rank(other);
+  if (IsClearer(one, other) || IsClearer(other, one) || !one.reading) return IsClearer(one, other);
+  return std::tie(one.reading->figure, one.reading->scope) < std::tie(other.reading->figure, other.reading->scope);
+}
+
+bool HasFigures(const CampaignCounters& counters) {
+  return std::ranges::any_of(counters.names, [](const std::string& name) { return name.starts_with(kFigureCounters); });
+}
+
 }  // namespace
 }  // namespace build_changes
+
+CounterChange::Verdict CounterChange::verdict() const {
+  if (!reading || reading->figure->worse == Figure::Worse::kNeither) return Verdict::kChanged;
+  return Rises() == (reading->figure->worse == Figure::Worse::kHigher) ? Verdict::kWorse : Verdict::kBetter;
+}
 
 // The binomial coefficients are scaled so that the middle one is 2^100. Those that round to 0 are far too small to
 // count.
@@ -92,6 +113,7 @@ bool IsBeyondChance(std::uint64_t rose, std::uint64_t fell, std::uint64_t tests)
 
 BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCounters& campaign) {
   BuildChanges found{!baseline.targets.empty(), !campaign.targets.empty()};
+  found.baseline_lacks_figures = !build_changes::HasFigures(baseline) && build_changes::HasFigures(campaign);
   std::map<std::pair<std::string_view, std::uint64_t>, const CampaignCounters::Run*> earlier;
   for (const auto& [number, run] : baseline.runs) earlier[{baseline.TargetOf(number).name, run.seed}] = &run;
 
@@ -104,20 +126,23 @@ BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCoun
     found.has_other_settings |= std::ranges::count(baseline.targets, target) == 0;
     found.other_digests += twin->second->digest != run.digest ? 1 : 0;
     found.other_parameters += twin->second->drawn != run.drawn ? 1 : 0;
-    std::map<std::string_view, std::pair<std::uint64_t, std::uint64_t>> values;  // before, and now
+    using Value = std::optional<std::uint64_t>;
+    std::map<std::string_view, std::pair<Value, Value>> values;  // before, and now
     for (const auto& [name, value] : twin->second->values) values[baseline.names[name]].first = value;
     for (const auto& [name, value] : run.values) values[campaign.names[name]].second = value;
     for (const auto& [name, value] : values) {
-      if (value.first != value.second)
-        moves[{number % campaign.targets.size(), name}].Add(run.seed, value.first, value.second);
+      if (name.starts_with(kFigureCounters) && !(value.first && value.second)) continue;  // see counters.h
+      const std::uint64_t before = value.first.value_or(0), now = value.second.value_or(0);
+      if (before != now) moves[{number % campaign.targets.size(), name}].Add(run.seed, before, now);
     }
   }
   for (auto& [key, moved] : moves) {
     CounterChange change{campaign.targets[key.first], std::string(key.second)};
     if (!moved.Judge(moves.size(), change)) continue;
+    change.reading = ReadingOfCounter(change.counter);
     (build_changes::IsActivity(change.counter) ? found.activity : found.changes).push_back(std::move(change));
   }
-  std::ranges::stable_sort(found.changes, build_changes::IsClearer);
+  std::ranges::stable_sort(found.changes, build_changes::Precedes);
   std::ranges::stable_sort(found.activity, build_changes::IsClearer);
   return found;
 }

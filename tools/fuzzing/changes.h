@@ -9,9 +9,11 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <vector>
 
+#include "tools/comparing/figures.h"
 #include "tools/fuzzing/counters.h"
 
 namespace tools {
@@ -23,17 +25,24 @@ struct CounterChange {
   std::uint64_t effect_ppm = 0;      // the median, without its sign
   // The run that shows it best.
   std::uint64_t seed = 0, before = 0, now = 0;
-  std::string command{};  // left to the caller
+  std::string command{};             // left to the caller
+  std::optional<Reading> reading{};  // without a value; unset: the counter is no figure
+
+  // In the order of a report.
+  enum class Verdict : std::uint8_t { kWorse, kBetter, kChanged };
 
   [[nodiscard]] bool Rises() const { return rose > fell; }
+  [[nodiscard]] Verdict verdict() const;
 };
 
 struct BuildChanges {
   bool baseline_has_counters = false, campaign_has_counters = false;
   std::uint64_t pairs = 0;  // runs of the same target and seed
   std::uint64_t other_digests = 0, other_parameters = 0;
-  bool has_other_settings = false;  // by --set
-  // Each list begins with the clearest change. Activity is the number of events, messages and operations of disks.
+  bool has_other_settings = false;      // by --set
+  bool baseline_lacks_figures = false;  // it is of release 0.4.0
+  // Sorted by verdict, then by Figure::Impact, and then the clearest first. Activity is the number of events, messages
+  // and operations of disks.
   std::vector<CounterChange> changes{}, activity{};
 
   // With fewer than 20 runs, the sign test cannot tell a change from chance, however many counters it has moved.

@@ -1,12 +1,15 @@
 #include "tools/fuzzing/changes_report.h"
 
 #include <algorithm>
+#include <array>
 #include <span>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "scenarios/format/text.h"
 #include "tools/support/number_text.h"
+#include "tools/views/columns.h"
+#include "tools/views/figure_report.h"
 
 namespace tools {
 namespace changes_report {
@@ -15,18 +18,39 @@ namespace {
 constexpr std::size_t kMostListed = 8;
 constexpr const char* kIndent = "              ";
 
-std::string ListText(const std::vector<CounterChange>& all, const std::string& label, bool has_examples, bool verbose) {
+bool IsNever(const CounterChange& change, std::uint64_t value) {
+  return change.reading && Reading{change.reading->figure, "", value}.IsNever();
+}
+
+std::string ChangeLine(const std::string& label, const std::string& subject, const CounterChange& change) {
+  constexpr std::size_t kLabelWidth = 12;
+  return absl::StrCat("  ", AlignedCell(label, kLabelWidth), scenarios::Printable(change.target.name + ": " + subject),
+                      " ", EffectWords(change), "; it rose in ", Count(change.rose, "run"), " and fell in ",
+                      Grouped(change.fell), "\n");
+}
+
+std::string WithExample(const CounterChange& change) {
+  return absl::StrCat(ChangeLine(VerdictWord(change), SubjectWords(change), change), kIndent, "  ",
+                      ExampleWords(change), ": ", scenarios::Printable(change.command), "\n");
+}
+
+std::string AsActivity(const CounterChange& change) { return ChangeLine("activity", change.counter, change); }
+
+std::string ListText(const std::vector<CounterChange>& all, std::string (*text_of)(const CounterChange&),
+                     bool verbose) {
   const std::size_t listed = verbose ? all.size() : std::min(all.size(), kMostListed);
   std::string text;
-  for (const CounterChange& change : std::span(all).first(listed)) {
-    absl::StrAppend(&text, label, scenarios::Printable(change.target.name + ": " + change.counter), " ",
-                    EffectWords(change), "; it rose in ", Count(change.rose, "run"), " and fell in ",
-                    Grouped(change.fell), "\n");
-    if (has_examples)
-      absl::StrAppend(&text, kIndent, "  ", ExampleWords(change), ": ", scenarios::Printable(change.command), "\n");
-  }
+  for (const CounterChange& change : std::span(all).first(listed)) text += text_of(change);
   if (listed < all.size()) absl::StrAppend(&text, kIndent, "and ", all.size() - listed, " more; see --verbose\n");
   return text;
+}
+
+std::string VerdictsText(const std::vector<CounterChange>& all) {
+  const auto count = [&](CounterChange::Verdict verdict) {
+    return std::ranges::count(all, verdict, &CounterChange::verdict);
+  };
+  return absl::StrCat(count(CounterChange::Verdict::kWorse), " worse, ", count(CounterChange::Verdict::kBetter),
+                      " better, ", count(CounterChange::Verdict::kChanged), " neither");
 }
 
 void WriteList(FieldWriter& out, std::string_view key, const std::vector<CounterChange>& all) {
@@ -41,9 +65,16 @@ void WriteList(FieldWriter& out, std::string_view key, const std::vector<Counter
     out.Whole("rose", change.rose);
     out.Whole("fell", change.fell);
     out.Whole("seed", change.seed);
-    out.Whole("before", change.before);
-    out.Whole("now", change.now);
+    for (const auto& [name, value] : {std::pair{"before", change.before}, {"now", change.now}}) {
+      out.Key(name);
+      IsNever(change, value) ? out.Null() : out.NumberAsString(value);
+    }
     out.Text("command", change.command);
+    out.Text("verdict", VerdictWord(change));
+    if (change.reading) {
+      out.Text("figure", change.reading->Key());
+      out.Text("label", change.reading->Label());
+    }
     out.EndObject();
   }
   out.EndArray();
@@ -65,6 +96,9 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
       absl::StrCat(found.changes.empty() ? "none" : Count(found.changes.size(), "counter"), " in ",
                    Count(found.pairs, "run"), " with the baseline's seeds, of which ", Grouped(found.other_digests),
                    found.other_digests == 1 ? " has" : " have", " another digest")};
+  if (!found.changes.empty()) sentences.push_back(changes_report::VerdictsText(found.changes));
+  if (found.baseline_lacks_figures)
+    sentences.emplace_back("the baseline is of an earlier release, so delays and other new figures were not compared");
   if (found.HasTooFewRuns()) sentences.emplace_back("these are too few runs to show any change");
   if (found.has_other_settings)
     sentences.emplace_back("the baseline had other --set options, which may explain a change");
@@ -75,16 +109,28 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
   return sentences;
 }
 
+std::string VerdictWord(const CounterChange& change) {
+  constexpr std::array kWords{"worse", "better", "changed"};
+  return kWords[static_cast<std::size_t>(change.verdict())];
+}
+
+std::string SubjectWords(const CounterChange& change) {
+  return change.reading ? change.reading->Label() : change.counter;
+}
+
 // The effect is a share of the larger value, but readers expect a share of the earlier one.
 std::string EffectWords(const CounterChange& change) {
   constexpr std::uint64_t kWhole = 1'000'000;
   const std::uint64_t earlier = change.Rises() ? kWhole - change.effect_ppm : kWhole;
+  // Against "never", any time is less than a hundredth.
+  if (earlier < kWhole / 100 && changes_report::IsNever(change, change.now)) return "up to never";
   if (earlier == 0) return "up from 0";
   return absl::StrCat(change.Rises() ? "+" : "-", Grouped((100 * change.effect_ppm + earlier / 2) / earlier), " %");
 }
 
 std::string ExampleWords(const CounterChange& change) {
   const auto words = [&](std::uint64_t value) {
+    if (change.reading) return ReadingText({change.reading->figure, "", value});
     const bool is_time = change.counter.ends_with("_ns") && value <= INT64_MAX;
     return is_time ? Rounded(core::Duration(static_cast<std::int64_t>(value))) : Grouped(value);
   };
@@ -95,8 +141,8 @@ std::string ChangesText(const BuildChanges& found, bool verbose) {
   std::string text;
   for (const std::string& sentence : ComparisonSentences(found))
     absl::StrAppend(&text, text.empty() ? "changes       " : changes_report::kIndent, sentence, "\n");
-  return text + changes_report::ListText(found.changes, "  changed     ", true, verbose) +
-         changes_report::ListText(found.activity, "  activity    ", false, verbose);
+  return text + changes_report::ListText(found.changes, changes_report::WithExample, verbose) +
+         changes_report::ListText(found.activity, changes_report::AsActivity, verbose);
 }
 
 void WriteChanges(FieldWriter& out, const BuildChanges& found) {

@@ -19,6 +19,7 @@
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/text.h"
+#include "tools/comparing/figures.h"
 #include "tools/views/report_json.h"
 
 namespace tools {
@@ -46,6 +47,15 @@ void AddNumbers(tracing::JsonReader& in, const std::string& prefix, CampaignCoun
                (all.names.size() < kMostNames || all.numbers.contains(name))) {
       run.values.emplace_back(all.NumberOf(name), value);
     }
+  }
+}
+
+// A delay that the run had no time to measure is left out.
+void AddFigures(const sim::Report& report, CampaignCounters& all, CampaignCounters::Run& run) {
+  for (const Reading& reading : ReadingsWithoutCounter(report)) {
+    const std::string name = std::string(kFigureCounters) + reading.Key();
+    if (!reading.is_pending && (all.names.size() < kMostNames || all.numbers.contains(name)))
+      run.values.emplace_back(all.NumberOf(name), reading.value);
   }
 }
 
@@ -163,6 +173,7 @@ absl::Status CounterFile::Append(std::uint64_t run, const sim::Report& report) {
   const std::string json = CountersJson(report);
   tracing::JsonReader in(json, "counters");
   counter_files::AddNumbers(in, "", counters_, counted);
+  counter_files::AddFigures(report, counters_, counted);
   const std::string lines = LinesOf(run, counted);
   const int file = ::open(path_.c_str(), O_WRONLY | O_APPEND | O_CLOEXEC);
   errno = file < 0 ? errno : ENOSPC;  // a short write sets none

@@ -6,6 +6,9 @@
 //   target    swarm raft  swarm  raft  SET…       its name, and the arguments of `run`
 //   name      0  events                           before the first run that has this counter
 //   run       17  18  DIGEST  DRAWN  0=7742  1=9  its number and seed, two hashes, and the counters that are not 0
+//
+// A counter whose name begins with "figures." is also kept if it is 0. A run without it has not measured that figure,
+// perhaps because its release did not know it.
 #pragma once
 
 #include <cstdint>
@@ -19,7 +22,7 @@
 
 namespace tools {
 
-// Later runs keep no counters. Each takes about 500 bytes.
+// Later runs keep no counters. Each takes about 700 bytes.
 inline constexpr std::uint64_t kRunsWithCounters = 40'000;
 
 struct CampaignCounters {

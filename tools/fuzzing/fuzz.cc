@@ -14,6 +14,7 @@
 #include "scenarios/swarm/swarm.h"
 #include "sim/node_crash.h"
 #include "tools/experiments/in_order.h"
+#include "tools/experiments/level_totals.h"
 #include "tools/experiments/names.h"
 #include "tools/experiments/repeat.h"
 #include "tools/findings/repeated_search.h"
@@ -111,8 +112,12 @@ class Piece {
   // Makes the run. Repeats it to compare digests if the plan selects it, or to confirm a violation by programs.
   [[nodiscard]] absl::StatusOr<sim::Report> RunOnce(std::uint64_t run) {
     const FuzzTarget& target = plan_.TargetOf(run);
-    const RunRequest request{
-        .seed = plan_.SeedOf(run), .stop = &StopRequested(), .extras = {.confirms = false}, .hashes_draw = false};
+    // Failure detectors add their news to their probes, so only the bytes show how much they gossip.
+    const RunRequest request{.seed = plan_.SeedOf(run),
+                             .stop = &StopRequested(),
+                             .measure = DetectsFailures(target.experiment),
+                             .extras = {.confirms = false, .has_measures = NeedsMeasures(target.experiment)},
+                             .hashes_draw = false};
     absl::StatusOr<sim::Report> report = Run(target.experiment, request);
     if (!report.ok()) return report;
     const bool is_unconfirmed = report->violation && !HasSpareRuns(target) && !HasKnownSymptom(target, *report);

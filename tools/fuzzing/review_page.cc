@@ -206,9 +206,9 @@ Html Suspects(const Review& review) {
 Html ChangeTable(const std::vector<CounterChange>& changes) {
   Html rows;
   for (const CounterChange& change : changes) {
-    rows += Row({Html(change.counter) + Small(change.target.name), Html::Element("b", EffectWords(change)),
-                 Grouped(change.rose), Grouped(change.fell),
-                 Html(ExampleWords(change)) + Html::Element("code", change.command)});
+    rows += Row({Html(SubjectWords(change)) + Small(change.target.name),
+                 Html::Element("b", VerdictWord(change) + ", " + EffectWords(change)), Grouped(change.rose),
+                 Grouped(change.fell), Html(ExampleWords(change)) + Html::Element("code", change.command)});
   }
   return Table({"counter", "change", "runs up", "runs down", "the run that shows it best"}, rows);
 }
@@ -219,8 +219,8 @@ Html Changes(const Review& review) {
   for (const std::string& sentence : ComparisonSentences(*review.changes)) text += Html::Element("p", sentence);
   if (!review.changes->changes.empty()) {
     text += Note(
-        "Each change is the median over the runs that differ, as a share of the larger value. It may be a harm or a "
-        "benefit. Run a command where `fuzz` ran, with each of the two builds.");
+        "Each change is the median over the runs that differ, as a share of the earlier value. The worse ones "
+        "come first. Run a command where `fuzz` ran, with each of the two builds.");
   }
   text += ChangeTable(review.changes->changes);
   if (review.changes->activity.empty()) return text;

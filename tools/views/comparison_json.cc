@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "tools/views/comparison_report.h"
-#include "tools/views/incident_report.h"
+#include "tools/views/figure_report.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/span_report.h"
@@ -198,11 +198,12 @@ void Write(const Comparison& comparison, const ProtocolResult& standing, Writer&
   }
   out.Whole("violated", standing.summary.violated);
   out.Whole("inconclusive", standing.summary.inconclusive);
-  WriteIncidents(standing.incidents, out);
+  const std::vector<Reading> others = WriteReleasedReadings(ReadingsOf(standing.summary, &standing.measures), out);
   out.Key("timers");
   out.BeginObject();
   for (const auto& [key, value] : standing.timers) out.Text(key, value);
   out.EndObject();
+  WriteReadings(others, out);
   out.EndObject();
 }
 

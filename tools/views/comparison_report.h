@@ -9,8 +9,9 @@
 
 namespace tools {
 
-// A table with a column per protocol. Then a line per protocol on availability, partition tolerance and convergence.
-std::string ComparisonText(const Comparison& comparison, const Style& style);
+// A table with a column per protocol. Then a line per protocol on availability and partition tolerance.
+// `verbose`: the table folds no row.
+std::string ComparisonText(const Comparison& comparison, const Style& style, bool verbose = false);
 
 // One counterexample: the protocol, the description, the operations, their diagram, and the commands to reproduce it.
 std::string ExhibitText(const Exhibit& exhibit, const Style& style);

@@ -1,12 +1,17 @@
 #include "tools/views/margin_report.h"
 
 #include <algorithm>
+#include <functional>
 #include <map>
+#include <set>
 #include <string_view>
 
+#include "absl/strings/str_cat.h"
 #include "scenarios/format/text.h"
+#include "tools/views/figure_report.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
+#include "tools/views/table.h"
 
 namespace tools {
 namespace {
@@ -55,6 +60,76 @@ std::string Words(const Margin& margin, const MarginRange& range, std::size_t wi
          (doubt.empty() ? "" : style.Doubtful("  " + doubt));
 }
 
+// The invariants that held throughout take one line together, and so do those that never checked anything.
+std::vector<Margin> Folded(std::vector<Margin> margins, const MarginRange& range) {
+  const auto fold = [&](const auto& is_folded) {
+    const auto folded = std::ranges::stable_partition(margins, std::not_fn(is_folded));
+    if (folded.size() < 2) return;
+    Margin all = std::ranges::max(folded, {}, [](const Margin& margin) { return margin.held.runs(); });
+    all.invariant = Count(folded.size(), "invariant");
+    margins.erase(folded.begin(), folded.end());
+    margins.push_back(std::move(all));
+  };
+  const auto is_quiet = [](const Margin& margin) { return !margin.breaks_at && !margin.inconclusive_at; };
+  fold([&](const Margin& margin) { return is_quiet(margin) && margin.holds_at == range.end(); });
+  fold([&](const Margin& margin) { return is_quiet(margin) && !margin.holds_at; });
+  return margins;
+}
+
+// "spans begin to be lost at 11.2s: in 1 of 1 run, first seed 1; none at 11.1s"
+std::string OnsetLine(const Figure& figure, const Margin& onset, const MarginRange& range, const Style& style) {
+  if (!onset.breaks_at) {
+    if (!onset.holds_at) return "";
+    return std::string(figure.no_onset) + (range.downward ? " down to " : " up to ") + range.Text(*onset.holds_at) +
+           "\n";
+  }
+  const std::string& scope = onset.broken.explanation;
+  std::string text = absl::StrCat(std::string(figure.onset), " at ", range.Text(*onset.breaks_at),
+                                  *onset.breaks_at != range.start() ? ""
+                                  : range.downward                  ? " or above"
+                                                                    : " or below");
+  text = style.Doubtful(text) + (scope.empty() ? "" : " (" + scenarios::Printable(scope) + ")");
+  absl::StrAppend(&text, ": ", Grouped(onset.broken.violated), " of ", Count(onset.broken.runs(), "run"), ", seed ",
+                  onset.broken.seed);
+  if (onset.holds_at) text += "; none at " + range.Text(*onset.holds_at);
+  if (onset.holds_again_at) text += "; not monotone: none at " + range.Text(*onset.holds_again_at);
+  return text + "\n";
+}
+
+// A loss is final, so it comes before an outage, which the list has first.
+std::string OnsetLines(const MarginReport& report, const Style& style) {
+  std::string text;
+  for (const Figure& figure : Figures()) {
+    const auto onset = std::ranges::find(report.onsets, figure.name, &Margin::invariant);
+    if (onset != report.onsets.end()) text.insert(0, OnsetLine(figure, *onset, report.range, style));
+  }
+  return text;
+}
+
+// The figures at a few values: the ends, those at which something begins, and those of the grid.
+std::string FiguresAlong(const MarginReport& report, const Style& style, bool verbose) {
+  constexpr std::size_t kMostColumns = 5;
+  if (report.readings.size() < 2) return "";
+  std::vector<std::uint64_t> wanted{report.readings.begin()->first, report.readings.rbegin()->first};
+  for (const std::vector<Margin>* margins : {&report.onsets, &report.margins}) {
+    for (const Margin& margin : *margins) wanted.push_back(margin.breaks_at.value_or(wanted.front()));
+  }
+  const std::vector<std::uint64_t> grid = CoarseGrid(report.range.low, report.range.high);
+  wanted.insert(wanted.end(), grid.begin(), grid.end());
+  std::set<std::uint64_t> values;
+  for (const std::uint64_t value : wanted) {
+    if (values.size() < kMostColumns && report.readings.contains(value)) values.insert(value);
+  }
+  Table table;
+  std::vector<std::vector<Reading>> columns;
+  for (const std::uint64_t value : values) {
+    table.names.push_back(report.range.Text(value));
+    columns.push_back(report.readings.at(value));
+  }
+  AddFigureRows(columns, table);
+  return "\n" + TableText(table, {TableWidth(), verbose, style}) + "\n";
+}
+
 // The notes, and one reason for each value that the lines above call inconclusive.
 std::string MarginNotes(const MarginReport& report) {
   std::map<std::uint64_t, std::string> doubts;
@@ -97,6 +172,34 @@ void Write(const Margin& margin, const MarginReport& report, Writer& out) {
   out.EndObject();
 }
 
+void WriteOnsets(const MarginReport& report, Writer& out) {
+  out.Key("onsets");
+  out.BeginArray();
+  for (const Margin& onset : report.onsets) {
+    out.BeginObject();
+    out.Text("figure", onset.invariant);
+    if (onset.breaks_at) {
+      out.Text("begins_at", report.range.Text(*onset.breaks_at));
+      out.Whole("seed", onset.broken.seed);
+    }
+    if (onset.holds_at) out.Text("none_at", report.range.Text(*onset.holds_at));
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+void WriteTried(const MarginReport& report, Writer& out) {
+  out.Key("tried");
+  out.BeginArray();
+  for (const auto& [value, readings] : report.readings) {
+    out.BeginObject();
+    out.Text("value", report.range.Text(value));
+    WriteReadings(readings, out);
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
 }  // namespace
 
 const Margin* SmallestBreak(const std::vector<Margin>& margins) {
@@ -119,17 +222,18 @@ std::string ViolatedRuns(const MarginResult& finding) {
 std::string MarginText(const MarginReport& report, const Style& style, bool explain) {
   const MarginRange& range = report.range;
   const std::uint64_t more = report.seeds.last - report.seeds.first;
-  std::string text = "margin of " + scenarios::Printable(range.path) + " in " + RangeText(range) + ", " +
-                     (more == UINT64_MAX ? "2^64 seeds" : Count(more + 1, "seed")) + ", " +
+  std::string text = OnsetLines(report, style) + "margin of " + scenarios::Printable(range.path) + " in " +
+                     RangeText(range) + ", " + (more == UINT64_MAX ? "2^64 seeds" : Count(more + 1, "seed")) + ", " +
                      Count(report.values, "value") + " tried" +
                      (report.finished ? "" : style.Doubtful(", interrupted")) + "\n";
+  const std::vector<Margin> margins = explain ? report.margins : Folded(report.margins, range);
   std::size_t name_width = 0;
   std::size_t value_width = 0;
-  for (const Margin& margin : report.margins) {
+  for (const Margin& margin : margins) {
     name_width = std::max(name_width, margin.invariant.size());
     if (margin.breaks_at) value_width = std::max(value_width, range.Text(*margin.breaks_at).size());
   }
-  for (const Margin& margin : report.margins) {
+  for (const Margin& margin : margins) {
     text += "  " + InWidth(margin.invariant, name_width) + Words(margin, range, value_width, style) + "\n";
     if (explain && margin.breaks_at) text += "    " + scenarios::Printable(margin.broken.explanation) + "\n";
   }
@@ -138,7 +242,7 @@ std::string MarginText(const MarginReport& report, const Style& style, bool expl
     text += style.Doubtful("  " + Grouped(report.cut_short) + " of " + Count(report.runs, "run") +
                            " reached the event limit: invariants that did not break in them were not checked\n");
   }
-  return text + MarginNotes(report);
+  return text + FiguresAlong(report, style, explain) + MarginNotes(report);
 }
 
 std::string MarginJson(const MarginReport& report) {
@@ -170,6 +274,8 @@ std::string MarginJson(const MarginReport& report) {
   out.BeginArray();
   for (const std::string& note : report.notes) out.String(note);
   out.EndArray();
+  WriteOnsets(report, out);
+  WriteTried(report, out);
   out.EndObject();
   return out.Take();
 }

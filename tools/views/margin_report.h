@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <vector>
 
+#include "tools/comparing/figures.h"
 #include "tools/comparing/margin.h"
 #include "tools/experiments/seeds.h"
 #include "tools/views/terminal.h"
@@ -24,6 +26,8 @@ struct MarginReport {
   std::string replay;                  // the command that shows the first break; empty: there is none
   std::optional<MarginRange> typed{};  // `range` is the part of it that was searched
   std::vector<std::string> notes{};    // how the runs differed from the typed scenario and range
+  std::vector<Margin> onsets{};        // `invariant` is the name of a figure; see AddOnsets
+  std::map<std::uint64_t, std::vector<Reading>> readings{};  // of all seeds, by the value tried
 };
 
 // The smallest break of any invariant; null: nothing broke.
@@ -33,7 +37,7 @@ const Margin* LargestBreak(const std::vector<Margin>& margins);
 // "3 of 20 runs violated"
 std::string ViolatedRuns(const MarginResult& finding);
 
-// `explain`: also why each was broken.
+// `explain`: a line for every invariant, why each was broken, and every figure.
 std::string MarginText(const MarginReport& report, const Style& style, bool explain);
 std::string MarginJson(const MarginReport& report);
 

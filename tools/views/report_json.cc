@@ -10,6 +10,7 @@
 #include "tools/views/json_fields.h"
 #include "tools/views/monitor_json.h"
 #include "tools/views/programs_report.h"
+#include "tools/views/service_report.h"
 #include "tools/views/span_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
@@ -255,6 +256,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.spans && !report.tiers) WriteTraceFates(report.spans->fates, out);
   if (report.promises) Write(*report.promises, out);
   if (report.needed_lossless_phase) out.Flag("lossless_phase", true);
+  WriteLevels(report, out);
   out.EndObject();
   return out.Take();
 }

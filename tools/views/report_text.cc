@@ -23,6 +23,7 @@
 #include "tools/views/debug_text.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
+#include "tools/views/service_report.h"
 #include "tools/views/span_report.h"
 #include "tools/views/tier_report.h"
 #include "tools/views/transaction_report.h"
@@ -132,26 +133,10 @@ std::string RequestsLine(const sim::RequestCounts& r) {
          " refused, " + Grouped(r.timed_out) + " timed out\n";
 }
 
-// Exporters ask too seldom for a share of 100 % to mean much, so they get the line only after an outage.
-std::string ServiceLine(const sim::ServiceReport& s, bool exporters) {
-  const bool has_outage = s.longest > core::Duration{};
-  if (s.waited.count() == 0 || (exporters && !has_outage)) return "";
-  const std::uint32_t per_mille = s.available_per_billion() / 1'000'000;
-  const std::string share = absl::StrCat(per_mille / 10, ".", per_mille % 10, " %");
-  const std::string start = s.slow_start > core::Duration{} ? "; the first answer took " + Seconds(s.slow_start) : "";
-  if (!exporters && s.unknown > core::Duration{} && per_mille > 0) {
-    return Label("available") + "at most " + share +
-           (has_outage ? ", longest outage " + Seconds(s.longest) + " from " + Seconds(s.longest_from) : "") +
-           "; for " + (has_outage ? "another " : "") + Rounded(s.unknown) +
-           " all clients waited, which may hide an outage\n";
-  }
-  if (!has_outage) return Label("available") + share + ", no outage" + start + "\n";
-  const std::string outage = Seconds(s.longest) + " from " + Seconds(s.longest_from);
-  if (exporters) {
-    return Label("outage") + "no export was accepted for " + outage + "; available " +
-           (s.unknown > core::Duration{} ? "at most " : "") + share + "\n";
-  }
-  return Label("available") + share + ", longest outage " + outage + start + "\n";
+std::string LinesText(const LabelledLines& lines) {
+  std::string text;
+  for (const auto& [label, line] : lines) text += Label(label) + line + "\n";
+  return text;
 }
 
 // The lag is explained by the faults of its time, or else judged by an invariant.
@@ -192,11 +177,7 @@ std::string SpansLines(const sim::SpanCounts& s) {
   return text;
 }
 
-std::string TierLines(const sim::TierCounts& counts) {
-  std::string text;
-  for (const auto& [label, line] : DescribeTiers(counts)) text += Label(label) + line + "\n";
-  return text;
-}
+std::string TierLines(const sim::TierCounts& counts) { return LinesText(DescribeTiers(counts)); }
 
 std::string TransactionLines(const sim::TransactionCounts& counts) {
   return Label("committed") + CommitsText(counts) + "\n" + Label("blocked") + BlockedText(counts) + "\n";
@@ -358,13 +339,16 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
             (promises->unused.empty() ? Grouped(promises->kept) + " of them checked after it\n"
                                       : "none of them by " + promises->unused + "\n");
   }
-  if (report.service) text += ServiceLine(*report.service, report.spans.has_value());
+  Summary amounts;
+  amounts.AddAmounts(report);
+  if (report.service) text += LinesText(DescribeService(plan, amounts, &*report.service));
   if (report.needed_lossless_phase)
     text += Label("stalled") + "work was pending after the fault phase, so the links stopped losing packets\n";
   if (report.behind) text += BehindLine(*report.behind, report);
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
   if (report.spans && report.spans->fates.partial + report.spans->fates.lost + report.spans->fates.sampled_out > 0)
     text += Label("traces") + TraceFatesText(report.spans->fates) + "\n";
+  text += LinesText(DescribeDelays(plan, amounts));
   if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
   if (report.spans && report.spans->broken_traces > 0)
     text += Label("broken") + Count(report.spans->broken_traces, "trace") + ", by damaged headers\n";
@@ -392,7 +376,9 @@ std::string LoadLines(const sim::Plan& plan, const Summary& summary) {
   text += AssertionLines(summary.assertions);
   for (const auto& [reason, runs] : summary.unsupported)
     text += Label("unsupported") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";
+  text += LinesText(DescribeService(plan, summary, nullptr));
   if (summary.tiers) text += TierLines(*summary.tiers);
+  text += LinesText(DescribeDelays(plan, summary));
   text += SpanLines(summary.spans, &plan);
   if (summary.transactions) text += TransactionLines(*summary.transactions);
   if (summary.halted > 0) text += Label("halted") + Count(summary.halted, "node") + ": they cannot trust their disks\n";

@@ -1,15 +1,17 @@
 #include "tools/views/tier_report.h"
 
+#include <algorithm>
 #include <chrono>
+#include <set>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "tools/tallies/tier_tally.h"
-#include "tools/views/columns.h"
-#include "tools/views/incident_report.h"
+#include "tools/views/figure_report.h"
 #include "tools/views/report_text.h"
 #include "tools/views/span_report.h"
+#include "tools/views/table.h"
 
 namespace tools {
 namespace {
@@ -55,14 +57,43 @@ std::string EarlyDecisionsText(const sim::TierCounts& counts) {
 
 bool HasTiers(const SweepColumn& column) { return !column.counts.destinations.empty(); }
 
-// The rows of a scenario without tiers.
+// The released fields of a column, which are there even if they do not apply.
 std::vector<std::pair<std::string_view, std::uint64_t>> SweptTotals(const SweepColumn& column) {
+  if (HasTiers(column)) return {{"spans_emitted", EmittedSpans(column.counts)}};
   const Summary& summary = column.summary;
-  return {{"runs_as_expected", summary.as_expected},     {"runs_violated", summary.violated},
-          {"runs_inconclusive", summary.inconclusive},   {"requests_answered", column.requests.answered},
-          {"requests_refused", column.requests.refused}, {"requests_timed_out", column.requests.timed_out},
-          {"spans_emitted", summary.spans.spans},        {"spans_lost", summary.spans.lost},
-          {"messages_sent", summary.messages.sent},      {"events", summary.events}};
+  const sim::RequestCounts requests = summary.levels.requests.value_or(sim::RequestCounts{});
+  return {{"runs_as_expected", summary.as_expected},   {"runs_violated", summary.violated},
+          {"runs_inconclusive", summary.inconclusive}, {"requests_answered", requests.answered},
+          {"requests_refused", requests.refused},      {"requests_timed_out", requests.timed_out},
+          {"spans_emitted", summary.spans.spans},      {"spans_lost", summary.spans.lost},
+          {"messages_sent", summary.messages.sent},    {"events", summary.events}};
+}
+
+// The rows that precede the figures.
+void AddSweptVerdicts(const std::vector<SweepColumn>& columns, Table& table) {
+  const auto add = [&](const std::string& label, const auto& runs_of) {
+    TableRow& row = table.rows.emplace_back(TableRow{label, {}});
+    for (const SweepColumn& column : columns) {
+      row.cells.push_back({Grouped(runs_of(column.summary))});
+      row.is_alarming |= runs_of(column.summary) > 0;
+    }
+  };
+  add("runs as expected", [](const Summary& summary) { return summary.as_expected; });
+  add("runs violated", [](const Summary& summary) { return summary.violated; });
+  add("runs inconclusive", [](const Summary& summary) { return summary.inconclusive; });
+  std::set<std::string> violated;
+  for (const SweepColumn& column : columns) {
+    for (const auto& [name, total] : column.summary.monitors) {
+      if (total.violated > 0) violated.insert(name);
+    }
+  }
+  for (const std::string& name : violated) {
+    add("runs that violate " + name, [&](const Summary& summary) {
+      return summary.monitors.contains(name) ? summary.monitors.at(name).violated : 0;
+    });
+    table.rows.back().heading = "runs that violate";
+    table.rows.back().short_label = name;
+  }
 }
 
 }  // namespace
@@ -128,57 +159,17 @@ void WriteTraceFates(const sim::TraceCounts& counts, FieldWriter& out) {
   out.EndObject();
 }
 
-void SweepColumn::Add(const sim::RequestCounts& more) {
-  requests.sent += more.sent;
-  requests.answered += more.answered;
-  requests.refused += more.refused;
-  requests.timed_out += more.timed_out;
-}
-
-// A column for each configuration: there are fewer of them than of counts.
-std::string SweepTable(const std::vector<SweepColumn>& columns) {
-  std::vector<std::vector<std::string>> table;
-  const auto add = [&](const std::string& title, const auto& cell) {
-    table.push_back({title});
-    for (const SweepColumn& column : columns) table.back().push_back(cell(column));
-  };
-  add("", [](const SweepColumn& column) { return Readable(column.name); });
-  const auto any = [&](const auto& has) { return std::ranges::any_of(columns, has); };
-  if (any(HasTiers)) {
-    const bool decides = any([](const SweepColumn& column) { return column.counts.decides; });
-    for (const auto& field : std::span(kTraceCountFields).first(decides ? kTraceCountFields.size() : kTraceFates)) {
-      add("traces " + WithBlanks(field.first),
-          [&](const SweepColumn& column) { return Grouped(column.counts.traces.*field.second); });
-    }
-    if (decides)
-      add("mean time to decide", [](const SweepColumn& column) { return Rounded(column.counts.mean_decision); });
-    add("spans emitted", [](const SweepColumn& column) { return Grouped(EmittedSpans(column.counts)); });
-  } else {
-    for (std::size_t row = 0; row < SweptTotals(columns.front()).size(); ++row) {
-      const auto total = [row](const SweepColumn& column) { return SweptTotals(column)[row].second; };
-      if (any(total))
-        add(WithBlanks(SweptTotals(columns.front())[row].first),
-            [&](const SweepColumn& column) { return Grouped(total(column)); });
-    }
-  }
-  std::map<std::string, std::map<const SweepColumn*, std::uint64_t>, std::greater<>> others;  // only in some columns
+// A column for each configuration: there are fewer of them than of figures.
+std::string SweepTable(const std::vector<SweepColumn>& columns, bool verbose) {
+  Table table;
+  std::vector<std::vector<Reading>> readings;
   for (const SweepColumn& column : columns) {
-    for (const sim::DestinationCounts& at : column.counts.destinations) {
-      const std::string spans = "spans for " + at.name;
-      others[spans + " stored"][&column] = at.stored;
-      for (const auto& [cause, lost] : at.lost)
-        others[absl::StrCat(spans, " lost at ", cause.first, ": ", cause.second)][&column] = lost;
-    }
-    for (const auto& [name, total] : column.summary.monitors) {
-      if (total.violated > 0) others["runs that violate " + name][&column] = total.violated;
-    }
+    table.names.push_back(Readable(column.name));
+    readings.push_back(ReadingsOf(column.summary));
   }
-  for (auto& other : others)
-    add(other.first, [&](const SweepColumn& column) { return Grouped(other.second[&column]); });
-  std::vector<IncidentTotals> incidents(columns.size());
-  std::ranges::transform(columns, incidents.begin(), &SweepColumn::incidents);
-  for (std::vector<std::string>& row : IncidentRows(incidents)) table.push_back(std::move(row));
-  return AlignedColumns(table, "l" + std::string(columns.size(), 'r'));
+  AddSweptVerdicts(columns, table);
+  AddFigureRows(readings, table);
+  return TableText(table, {.width = TableWidth(), .verbose = verbose});
 }
 
 std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn>& columns) {
@@ -198,11 +189,12 @@ std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn
       if (total.violated > 0) out.Whole(name, total.violated);
     }
     out.EndObject();
-    if (HasTiers(column)) out.Whole("spans_emitted", EmittedSpans(column.counts));
+    std::vector<Reading> readings = ReadingsOf(column.summary);
     for (const auto& [name, total] : SweptTotals(column)) {
-      if (!HasTiers(column)) out.Whole(name, total);
+      out.Whole(name, total);
+      std::erase_if(readings, [key = name](const Reading& reading) { return reading.Key() == key; });
     }
-    WriteIncidents(column.incidents, out);
+    WriteReadings(WriteReleasedReadings(std::move(readings), out), out);
     out.EndObject();
   }
   out.EndArray();

@@ -6,7 +6,6 @@
 #include <vector>
 
 #include "sim/report.h"
-#include "tools/comparing/incident_totals.h"
 #include "tools/experiments/summary.h"
 #include "tools/views/json_fields.h"
 
@@ -24,12 +23,9 @@ struct SweepColumn {
   std::string name;
   Summary summary;
   sim::TierCounts counts;  // without tiers, it has no destinations
-  sim::RequestCounts requests{};
-  IncidentTotals incidents{};
-
-  void Add(const sim::RequestCounts& more);
 };
-std::string SweepTable(const std::vector<SweepColumn>& columns);
+// `verbose`: the table folds no row.
+std::string SweepTable(const std::vector<SweepColumn>& columns, bool verbose = false);
 std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn>& columns);
 
 }  // namespace tools

@@ -1,0 +1,147 @@
+#include "tools/experiments/level_totals.h"
+
+#include <algorithm>
+#include <chrono>
+#include <cstddef>
+#include <string_view>
+
+#include "absl/numeric/int128.h"
+#include "protocols/core/facts/member_facts.h"
+#include "protocols/core/text.h"
+#include "sim/measures.h"
+#include "tools/binding/availability.h"
+#include "tools/experiments/experiment.h"
+#include "tools/tallies/tier_tally.h"
+
+namespace tools {
+namespace level_totals {
+namespace {
+
+// The nanoseconds of a large campaign would overflow.
+std::uint64_t Microseconds(core::Duration time) {
+  return static_cast<std::uint64_t>(time / std::chrono::microseconds(1));
+}
+
+std::uint64_t ShareWithout(std::uint64_t part, std::uint64_t whole) {
+  constexpr std::uint64_t kMillion = 1'000'000;
+  if (whole == 0) return kMillion;
+  return static_cast<std::uint64_t>(absl::uint128(whole - std::min(part, whole)) * kMillion / whole);
+}
+
+void Add(const std::optional<std::uint64_t>& from, std::optional<std::uint64_t>& to) {
+  if (from) to = to.value_or(0) + *from;
+}
+
+// `Service` is a sim::ServiceReport or a sim::ServiceLevel.
+template <class Service>
+void AddTimes(const Service& service, sim::Outage longest, ServiceTotal& total) {
+  total.storm_microseconds += Microseconds(service.storm);
+  total.outage_microseconds += Microseconds(service.unserved);
+  total.unknown_microseconds += Microseconds(service.unknown);
+  if (longest.length() > total.longest.length()) total.longest = longest;
+}
+
+// The first hop counts as one, whichever receivers a swarm drew for it.
+void Add(const sim::ServiceLevel& level, std::vector<ServiceTotal>& totals) {
+  auto total = std::ranges::find_if(totals, [&](const ServiceTotal& other) {
+    return other.is_first == level.is_first && (level.is_first || other.hop == level.hop) && other.kind == level.kind &&
+           other.region == level.region;
+  });
+  if (total == totals.end()) total = totals.insert(total, {level.hop, level.is_first, level.kind, level.region});
+  AddTimes(level, level.Longest(), *total);
+  total->latency.Add(level.latency);
+}
+
+void Add(const sim::SpanDelays::ByStage& from, sim::SpanDelays::ByStage& to) {
+  for (std::size_t stage = 0; stage < from.size(); ++stage) to[stage].Add(from[stage]);
+}
+
+void Add(const sim::SpanDelays& from, sim::SpanDelays& to) {
+  Add(from.stages, to.stages);
+  to.has_replicas |= from.has_replicas;
+  for (const sim::SpanDelays::Region& region : from.regions) {
+    auto total = std::ranges::find(to.regions, region.name, &sim::SpanDelays::Region::name);
+    if (total == to.regions.end()) total = to.regions.insert(total, {region.name});
+    Add(region.stages, total->stages);
+  }
+}
+
+void Add(const sim::Measures& from, LevelTotals::Detection& to) {
+  to.false_deaths += from.false_deaths;
+  to.undetected += from.undetected;
+  for (const core::Duration time : from.times_to_detect) {
+    ++to.detected;
+    to.microseconds += Microseconds(time);
+    to.longest = std::max(to.longest, time);
+  }
+}
+
+void AddRequests(const sim::Report& report, LevelTotals& totals) {
+  sim::RequestCounts& requests = totals.requests ? *totals.requests : totals.requests.emplace();
+  requests.sent += report.requests->sent;
+  requests.answered += report.requests->answered;
+  requests.refused += report.requests->refused;
+  requests.timed_out += report.requests->timed_out;
+  if (!TakesRequests(report)) return;
+  totals.served += report.requests->answered;
+  totals.ended += EndedRequests(report);
+}
+
+void AddSpans(const sim::Report& report, LevelTotals& totals) {
+  const sim::SpanCounts& spans = *report.spans;
+  const std::uint64_t in_flight = spans.account ? spans.account->in_flight : spans.in_flight;
+  totals.acknowledged_spans += spans.acknowledged;
+  totals.stored_spans += spans.stored;
+  totals.spans_in_flight += in_flight;
+  const bool has_ended_early =
+      !report.cut_short.empty() || (report.violation && report.violation->event >= report.events);
+  totals.has_pending_spans |= has_ended_early || in_flight > 0 || spans.in_flight > 0;
+  totals.has_decisions |= report.tiers && report.tiers->decides;
+  const sim::TraceCounts& traces = report.tiers ? report.tiers->traces : spans.fates;
+  for (const auto& [name, field] : kTraceCountFields) totals.traces.*field += traces.*field;
+}
+
+}  // namespace
+}  // namespace level_totals
+
+std::uint64_t ServiceTotal::Available() const {
+  return level_totals::ShareWithout(outage_microseconds, storm_microseconds);
+}
+
+std::uint64_t ServiceTotal::LeastAvailable() const {
+  return level_totals::ShareWithout(outage_microseconds + unknown_microseconds, storm_microseconds);
+}
+
+void LevelTotals::Add(const sim::Report& report) {
+  if (report.requests) level_totals::AddRequests(report, *this);
+  if (report.spans) level_totals::AddSpans(report, *this);
+  if (report.measures) level_totals::Add(*report.measures, detection ? *detection : detection.emplace(Detection{}));
+  if (report.behind) longest_lag = std::max(longest_lag, report.behind->length);
+  if (report.effort) level_totals::Add(report.effort->bytes, bytes_between_nodes);
+  if (report.service && (TakesRequests(report) || report.spans)) {
+    const sim::ServiceReport& service = *report.service;
+    level_totals::AddTimes(service, {service.longest_from, service.longest_from + service.longest},
+                           first_hop ? *first_hop : first_hop.emplace());
+    waited_microseconds += level_totals::Microseconds(service.waited);
+    if (report.levels) {
+      for (const sim::ServiceLevel& level : report.levels->services) level_totals::Add(level, services);
+    }
+  }
+  if (!report.levels) return;
+  if (report.levels->delays) level_totals::Add(*report.levels->delays, delays ? *delays : delays.emplace());
+  level_totals::Add(report.levels->stale_reads, stale_reads);
+  level_totals::Add(report.levels->stored_bytes, stored_bytes);
+  level_totals::Add(report.levels->bytes_between_regions, bytes_between_regions);
+}
+
+bool DetectsFailures(const Experiment& experiment) {
+  return std::ranges::any_of(experiment.protocol->of_clients.facts, [](std::string_view fact) {
+    return fact == core::TypeName<facts::MemberDeclaredDead>() || fact == core::TypeName<facts::ViewInstalled>();
+  });
+}
+
+bool NeedsMeasures(const Experiment& experiment) {
+  return !experiment.scenario.plan.regions.empty() || DetectsFailures(experiment);
+}
+
+}  // namespace tools

@@ -1,0 +1,70 @@
+// Level totals: the service that users got, summed over runs. Distributions are added, so a percentile is that of all
+// spans or requests together. tools/comparing/figures.h turns these sums into figures.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocols/core/types.h"
+#include "sim/delays.h"
+#include "sim/report.h"
+#include "sim/service_levels.h"
+
+namespace tools {
+
+struct Experiment;
+
+// The sum of one sim::ServiceLevel.
+struct ServiceTotal {
+  std::string hop{};
+  bool is_first = true;
+  sim::RequestKind kind = sim::RequestKind::kAny;
+  std::string region{};
+
+  std::uint64_t storm_microseconds = 0, outage_microseconds = 0, unknown_microseconds = 0;
+  sim::Outage longest{};  // of any run
+  sim::Delays latency{};
+
+  // Shares of the fault phase per million, rounded down. The second also counts the unknown time as an outage.
+  [[nodiscard]] std::uint64_t Available() const;
+  [[nodiscard]] std::uint64_t LeastAvailable() const;
+};
+
+struct LevelTotals {
+  // See tools/tallies/detection_tally.h.
+  struct Detection {
+    std::uint64_t false_deaths = 0;
+    std::uint64_t detected = 0, undetected = 0;  // failures
+    std::uint64_t microseconds = 0;              // to detect them all
+    core::Duration longest{};
+  };
+
+  // An unset field was measured in no run.
+  std::optional<ServiceTotal> first_hop{};  // the worst kind of request of each run, as in Report::service
+  std::vector<ServiceTotal> services{};     // in the order of their first appearance
+  std::uint64_t waited_microseconds = 0;
+  std::optional<sim::RequestCounts> requests{};
+  std::uint64_t served = 0, ended = 0;  // requests, as `expect.availability` counts them
+  std::optional<std::uint64_t> stale_reads{};
+
+  std::optional<sim::SpanDelays> delays{};
+  std::uint64_t acknowledged_spans = 0, stored_spans = 0, spans_in_flight = 0;
+  bool has_pending_spans = false;  // a run ended while spans may still have been on their way
+  bool has_decisions = false;      // a tier decides on traces
+  sim::TraceCounts traces{};
+
+  std::optional<Detection> detection{};
+  core::Duration longest_lag{};
+  std::optional<std::uint64_t> stored_bytes{}, bytes_between_regions{}, bytes_between_nodes{};
+
+  void Add(const sim::Report& report);
+};
+
+// RunExtras::has_measures slows a run down. So `run` and `fuzz` ask for it only if the scenario has regions, or if its
+// protocol detects failures.
+bool DetectsFailures(const Experiment& experiment);
+bool NeedsMeasures(const Experiment& experiment);
+
+}  // namespace tools
