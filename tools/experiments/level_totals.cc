@@ -42,14 +42,26 @@ void AddTimes(const Service& service, sim::Outage longest, ServiceTotal& total) 
 }
 
 // The first hop counts as one, whichever receivers a swarm drew for it.
-void Add(const sim::ServiceLevel& level, std::vector<ServiceTotal>& totals) {
+ServiceTotal& TotalOf(const sim::ServiceLevel& level, std::vector<ServiceTotal>& totals) {
   auto total = std::ranges::find_if(totals, [&](const ServiceTotal& other) {
     return other.is_first == level.is_first && (level.is_first || other.hop == level.hop) && other.kind == level.kind &&
            other.region == level.region;
   });
-  if (total == totals.end()) total = totals.insert(total, {level.hop, level.is_first, level.kind, level.region});
-  AddTimes(level, level.Longest(), *total);
-  total->latency.Add(level.latency);
+  if (total != totals.end()) return *total;
+  return totals.emplace_back(ServiceTotal{level.hop, level.is_first, level.kind, level.region});
+}
+
+void AddServices(const sim::Report& report, LevelTotals& totals) {
+  const sim::ServiceReport& service = *report.service;
+  AddTimes(service, {service.longest_from, service.longest_from + service.longest},
+           totals.first_hop ? *totals.first_hop : totals.first_hop.emplace());
+  totals.waited_microseconds += Microseconds(service.waited);
+  if (!report.levels) return;
+  for (const sim::ServiceLevel& level : report.levels->services) {
+    ServiceTotal& total = TotalOf(level, totals.services);
+    AddTimes(level, level.Longest(), total);
+    if (report.requests && level.is_first) total.latency.Add(level.latency);
+  }
 }
 
 void Add(const sim::SpanDelays::ByStage& from, sim::SpanDelays::ByStage& to) {
@@ -118,15 +130,7 @@ void LevelTotals::Add(const sim::Report& report) {
   if (report.measures) level_totals::Add(*report.measures, detection ? *detection : detection.emplace(Detection{}));
   if (report.behind) longest_lag = std::max(longest_lag, report.behind->length);
   if (report.effort) level_totals::Add(report.effort->bytes, bytes_between_nodes);
-  if (report.service && (TakesRequests(report) || report.spans)) {
-    const sim::ServiceReport& service = *report.service;
-    level_totals::AddTimes(service, {service.longest_from, service.longest_from + service.longest},
-                           first_hop ? *first_hop : first_hop.emplace());
-    waited_microseconds += level_totals::Microseconds(service.waited);
-    if (report.levels) {
-      for (const sim::ServiceLevel& level : report.levels->services) level_totals::Add(level, services);
-    }
-  }
+  if (report.service && (TakesRequests(report) || report.spans)) level_totals::AddServices(report, *this);
   if (!report.levels) return;
   if (report.levels->delays) level_totals::Add(*report.levels->delays, delays ? *delays : delays.emplace());
   level_totals::Add(report.levels->stale_reads, stale_reads);

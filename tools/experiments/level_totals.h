@@ -25,7 +25,7 @@ struct ServiceTotal {
 
   std::uint64_t storm_microseconds = 0, outage_microseconds = 0, unknown_microseconds = 0;
   sim::Outage longest{};  // of any run
-  sim::Delays latency{};
+  sim::Delays latency{};  // of clients; the delay of spans says more than the latency of exports
 
   // Shares of the fault phase per million, rounded down. The second also counts the unknown time as an outage.
   [[nodiscard]] std::uint64_t Available() const;

@@ -111,7 +111,7 @@ TEST(Coordination, ABlockedTransactionIsReportedWithItsDuration) {
 }
 
 TEST(Coordination, CompareShowsALocalDecisionBesideTheReplicatedOnes) {
-  const harness::Result result = Faultline("compare transfers --set run.duration=8s");
+  const harness::Result result = Faultline("compare transfers --set run.duration=8s --verbose");
   EXPECT_EQ(result.code, 0) << result.out;
   for (const char* word : {"decision=raft", "decision=local", "decision=multi_paxos", "decision=zab", "atomicity",
                            "locks held", "messages per commit"})

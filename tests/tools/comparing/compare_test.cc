@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/format/file.h"
@@ -34,7 +35,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 std::string LineOf(const std::string& text, const std::string& label) {
-  std::istringstream lines(text);
+  std::istringstream lines(absl::StrReplaceAll(text, {{" | ", "   "}}));  // bars separate wide columns
   for (std::string line; std::getline(lines, line);) {
     if (line.starts_with(label)) return line;
   }
@@ -54,28 +55,25 @@ const std::string kShipped =
 static_assert(std::is_same_v<tools::Standing, tools::ProtocolResult>, "the released name");
 
 TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
-  const Result result = Faultline(kShipped + "--seeds 1..6");
+  const Result result = Faultline(kShipped + "--seeds 1..6 --verbose");
   EXPECT_EQ(result.code, 0) << "a violated consistency level is a result, not a failure";
   EXPECT_THAT(result.out, HasSubstr("  raft  "));
-  EXPECT_TRUE(Matches(result.out, "  linearizable",
-                      " +violated 0 of 6 [0-9, ]+violated [1-6] of 6 [0-9, ]+violated [1-6] of 6.*"))
-      << result.out;
+  EXPECT_TRUE(Matches(result.out, "  linearizable", " +0 of 6 +[1-6] of 6 +[1-6] of 6")) << result.out;
   for (const std::string weaker :
        {"sequential", "causal-convergence", "causal-memory", "causal", "pram", "writes-follow-reads",
         "monotonic-writes", "monotonic-reads", "read-your-writes", "convergence"}) {
-    EXPECT_TRUE(Matches(result.out, "  " + weaker + " ", "( *violated 0 of 6 [0-9, ]+){3}")) << weaker;
+    EXPECT_TRUE(Matches(result.out, "  " + weaker + " ", "( *0 of 6){3}")) << weaker;
   }
-  EXPECT_TRUE(Matches(result.out, "  invariants", "( +violated 0 of 6){3}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  runs with a violation", "( +0 of 6){3}")) << result.out;
 }
 
 // ---- without consensus ---------------------------------------------------------------------------
 
-const std::string kNo = " +violated [1-4] of 4 +[0-9, ]+", kYes = " +violated 0 of 4 +[0-9, ]+",
-                  kEither = " +violated [0-4] of 4.*";
-const std::string kAlways = " +100.0 % of +[0-9, ]+";
+const std::string kNo = " +[1-4] of 4", kYes = " +0 of 4", kEither = " +[0-4] of 4.*";
+const std::string kAlways = "( +100.0 %)+";
 
 Result CompareAvailable(const std::string& protocols) {
-  return Faultline("compare always_available --protocols " + protocols + " --progress never --seeds 1..4");
+  return Faultline("compare always_available --protocols " + protocols + " --progress never --seeds 1..4 --verbose");
 }
 
 // Gossip that transfers either all of a node's updates or none preserves causality. A node then only ever receives the
@@ -123,9 +121,9 @@ TEST(Compare, PrintsTheCapTradeOffOfEachProtocol) {
   const std::size_t theorem = result.out.find("CAP trade-off");
   ASSERT_NE(theorem, std::string::npos);
   const std::string lines = result.out.substr(theorem);
-  EXPECT_TRUE(Matches(lines, "  raft ", " *available +unavailable +linearizable, 6 runs( +0 of 6 runs){2}")) << lines;
-  EXPECT_TRUE(Matches(lines, "  raft:reads=follower", " +available +reads only +sequential, 6 runs( +0 of 6 runs){2}"))
-      << lines;
+  EXPECT_TRUE(Matches(lines, "  raft ", " *available +unavailable +linearizable")) << lines;
+  EXPECT_TRUE(Matches(lines, "  raft:reads=follower", " +available +reads only +sequential")) << lines;
+  EXPECT_THAT(result.out, testing::ContainsRegex("runs that diverged[ \n]+0 of 6"));
 }
 
 TEST(Compare, OutputDoesNotDependOnTheNumberOfThreads) {
@@ -166,14 +164,14 @@ const std::string kCollectors =
     "compare flagship --protocols raft,raft:heartbeat=20ms:election_timeout=100ms..200ms --seeds 1..4 --progress never";
 
 TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
-  const Result result = Faultline(kCollectors);
+  const Result result = Faultline(kCollectors + " --verbose");
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  recovery timeout setting", " +300.000 ms +200.000 ms")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  share of the fault phase", " +[0-9.]+ % +[0-9.]+ %")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  median", " +[0-9 .]+ ms +[0-9 .]+ ms")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  bytes per commit", " +[0-9, ]+[.][0-9] +[0-9, ]+[.][0-9]")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  stored everywhere", " +[0-9, ]+")) << result.out;
-  for (const std::string of_clients : {"linearizable", "network whole", "CAP trade-off", "partitions had", "writes"}) {
+  EXPECT_TRUE(Matches(result.out, "  longest recovery timeout", " +300 ms +200 ms")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  first hop", "( +[0-9.]+ %( +[0-9.]+ m?s)?){2}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  the next commit", "( +[0-9.]+ m?s)+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  bytes per commit", "( +[0-9.]+ kB){2}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  spans stored on all nodes", " +[0-9, ]+")) << result.out;
+  for (const std::string of_clients : {"linearizable", "no partition", "CAP trade-off", "latency", "writes"}) {
     EXPECT_THAT(result.out, Not(HasSubstr(of_clients)));
   }
 }
@@ -193,16 +191,12 @@ TEST(Compare, CollectorsInJsonHaveNoHistories) {
 // except for one parameter.
 TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
   const Result result =
-      Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --quiet --progress never");
+      Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --verbose --progress never");
   EXPECT_LE(result.code, 2) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  linearizable", "( +violated 0 of [0-9, ]+){2}")) << result.out;
-  const std::regex patience(
-      "  recovery timeout setting +([0-9., ]+ ms to [0-9., ]+ ms) +([0-9., ]+ ms to [0-9., ]+ ms)");
-  std::smatch found;
-  const std::string line = LineOf(result.out, "  recovery timeout setting");
-  ASSERT_TRUE(std::regex_match(line, found, patience)) << result.out;
-  EXPECT_EQ(found[1].str(), found[2].str());
-  EXPECT_TRUE(Matches(result.out, "  emitted", " +[0-9, ]+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  linearizable", "( +0 of [0-9]+){2}")) << result.out;
+  for (const std::string bound : {"  shortest", "  longest"})
+    EXPECT_TRUE(Matches(result.out, bound + " recovery timeout", " +([0-9.]+ m?s) +\\1")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  spans emitted", " +[0-9, ]+")) << result.out;
 }
 
 // The faults of `run swarm` name Raft's facts and messages, and last for multiples of its timeout.
@@ -294,10 +288,10 @@ TEST(Compare, FitsATerminal) {
   const std::string named = "raft:heartbeat=20ms:election_timeout=100ms..200ms:reads=index:max_batch=64";
   const Result result = Faultline("compare " + path + " --protocols raft," + named + " --seeds 1..2 --progress never");
   EXPECT_EQ(result.code, kUnexpected);
-  EXPECT_TRUE(Matches(result.out, "  invariants", "( +violated 2 of 2){2}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "  runs with a violation", "( +2 of 2){2}")) << result.out;
   EXPECT_THAT(result.out, HasSubstr("violated  raft  "));
   std::istringstream lines(result.out.substr(0, result.out.find(" is not ")));
-  for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 118u) << line;
+  for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80u) << line;
 }
 
 TEST(Compare, DefaultsToProtocolsWithSimilarGuarantees) {
@@ -319,7 +313,7 @@ TEST(Compare, ANewlyRegisteredProtocolIsComparedByDefaultAndByName) {
   Join("later", [](const Job&, sim::Report&) {});
   const Outcome named = Compared({"raft", "later:reads=follower:heartbeat=40ms"});
   EXPECT_EQ(named.code, kAsExpected) << named.out;
-  EXPECT_TRUE(Matches(named.out, "  linearizable", " +violated 0 of 2 [0-9, ]+violated 2 of 2 .*")) << named.out;
+  EXPECT_TRUE(Matches(named.out, "  linearizable", " +0 of 2 +2 of 2")) << named.out;
   const Outcome all = Compared({});
   for (const std::string name : {"later ", "raft:reads=strong", "raft:reads=follower"}) {
     EXPECT_THAT(all.out, HasSubstr(name));
@@ -368,12 +362,12 @@ TEST(Compare, AViolatedInvariantIsNamedAndExitsWithOne) {
   EXPECT_EQ(outcome.code, kUnexpected);
   EXPECT_THAT(outcome.out,
               HasSubstr("violated  broken  acknowledged-is-durable  1 of 2 runs, first seed 2: n1 forgot"));
-  EXPECT_TRUE(Matches(outcome.out, "  broken", " .* 1 of 2 runs +0 of 2 runs")) << outcome.out;
+  EXPECT_TRUE(Matches(outcome.out, "  runs with a violation", " +0 of 2 +1 of 2")) << outcome.out;
 }
 
 TEST(Compare, TheDefaultSampleRefutesReadsAtTheLeader) {
   const std::string out = Faultline("compare consistency --protocols raft,raft:reads=leader --quiet").out;
-  EXPECT_TRUE(Matches(out, "  linearizable", " +violated 0 of 20 [0-9, ]+violated [1-9][0-9]? of 20 .*")) << out;
+  EXPECT_TRUE(Matches(out, "  linearizable", " +0 of 20 +[1-9][0-9]? of 20")) << out;
   EXPECT_THAT(out, Not(testing::ContainsRegex("yes|holds")));
 }
 

@@ -5,9 +5,12 @@
 #include <filesystem>
 #include <functional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "absl/strings/str_replace.h"
 #include "gmock/gmock.h"
+#include "tests/harness/json.h"
 #include "tests/harness/workspace.h"
 #include "tools/fuzzing/changes_report.h"
 
@@ -109,6 +112,53 @@ TEST(Changes, ANameCannotLeaveTheCodeOfASummary) {
               AllOf(HasSubstr("# <b>"), Not(HasSubstr("\n# <b>"))));
 }
 
+// Every run has these counters.
+CampaignCounters CampaignWith(const std::vector<std::pair<std::string, std::uint64_t>>& values) {
+  CampaignCounters counters = Campaign(Always(0));
+  for (auto& [number, run] : counters.runs) {
+    for (const auto& [name, value] : values) run.values.emplace_back(counters.NumberOf(name), value);
+  }
+  return counters;
+}
+
+TEST(Changes, FeltHarmComesFirstThenCostsThenGainsThenRawCounters) {
+  const auto campaign = [](std::uint64_t value) {
+    return CampaignWith({{"announced.Other", value},
+                         {"announced.UpdateRepeated", value},
+                         {"figures.available_ppm.region:ap", value},
+                         {"announced.LeaderElected", value},
+                         {"figures.latency_p99_ns.writes", value}});
+  };
+  std::vector<std::string> words;
+  for (const CounterChange& change : ChangesBetween(campaign(100), campaign(200)).changes)
+    words.push_back(VerdictWord(change) + " " + SubjectWords(change));
+  EXPECT_THAT(words, testing::ElementsAre("worse 99th percentile of the latency of requests (writes)",
+                                          "worse elections", "worse updates received again",
+                                          "better available (region ap)", "changed announced.Other"));
+}
+
+TEST(Changes, AFigureThatTheBaselineLacksIsNoChangeButOneThatWasZeroIs) {
+  const CampaignCounters now = CampaignWith({{"figures.stale_reads", 7}});
+  const BuildChanges old_release = ChangesBetween(CampaignWith({}), now);
+  EXPECT_THAT(old_release.changes, IsEmpty());
+  EXPECT_THAT(ChangesText(old_release, false), HasSubstr("new figures were not compared"));
+  EXPECT_THAT(ChangesText(ChangesBetween(CampaignWith({{"figures.stale_reads", 0}}), now), false),
+              ContainsRegex("worse +swarm raft: stale reads up from 0"));
+}
+
+TEST(Changes, NeverIsWorseThanAnyTime) {
+  const std::string name = "figures.delay_stored_longest_ns";
+  const BuildChanges found =
+      ChangesBetween(CampaignWith({{name, 5'000'000'000}}), CampaignWith({{name, Reading::kNever}}));
+  EXPECT_THAT(ChangesText(found, false),
+              AllOf(ContainsRegex("worse .* until stored up to never"), HasSubstr("5.00 s before, never now")));
+  FieldWriter out;
+  out.BeginObject();
+  WriteChanges(out, found);
+  out.EndObject();
+  EXPECT_THAT(out.Take(), HasSubstr(R"("before":"5000000000","now":null)"));
+}
+
 class TwoBuilds : public testing::Test, public harness::Workspace {
  protected:
   // The latency stands for a change of the code.
@@ -135,17 +185,34 @@ TEST_F(TwoBuilds, AnUnchangedBuildReportsNothing) {
 TEST_F(TwoBuilds, AChangeIsShownEverywhereAndFailsOnlyOnRequest) {
   Fuzz("main", "1ms..2ms");
   Fuzz("slow", "20ms..30ms");
-  EXPECT_THAT(
-      Exits(0, "merge slow --baseline main --view page.html --verbose"),
-      AllOf(ContainsRegex("changed +s.txtpb raft: requests.answered -[0-9]+ %; it rose in 0 runs and fell in 40"),
-            ContainsRegex("now: faultline run s.txtpb --seed [0-9]+\n"),
-            ContainsRegex("activity +s.txtpb raft: events")));
-  EXPECT_THAT(Read("page.html"), AllOf(HasSubstr("changed counters"), HasSubstr("<td>requests.answered")));
+  EXPECT_THAT(Exits(0, "merge slow --baseline main --view page.html --verbose"),
+              AllOf(ContainsRegex("worse +s.txtpb raft: requests answered -[0-9]+ %; it rose in 0 runs and fell in 40"),
+                    ContainsRegex("now: faultline run s.txtpb --seed [0-9]+\n"),
+                    ContainsRegex("activity +s.txtpb raft: events")));
+  EXPECT_THAT(Read("page.html"), AllOf(HasSubstr("changed counters"), HasSubstr("<td>requests answered")));
   EXPECT_THAT(Exits(1, "merge slow --baseline main --fail-on-changes --format json"),
               HasSubstr(R"({"target":"s.txtpb raft","counter":"requests.answered","direction":"down")"));
   Write("summary", "earlier\n");
   harness::Shell("cd " + Path("") + " && GITHUB_STEP_SUMMARY=summary " FAULTLINE_PROGRAM " merge slow --baseline main");
-  EXPECT_THAT(Read("summary"), AllOf(testing::StartsWith("earlier\n"), HasSubstr("requests.answered")));
+  EXPECT_THAT(Read("summary"), AllOf(testing::StartsWith("earlier\n"), HasSubstr("requests answered")));
+}
+
+TEST_F(TwoBuilds, SlowerGossipIsWorseAlthoughItRepeatsLess) {
+  Write("gossip.txtpb", R"(
+    cluster { protocol: "gossip" nodes: 10 network { loss: "2%" } }
+    traces { generated { services: 4 every: "500ms" } }
+    faults { kind: "partition" every: "2s..4s" lasts: "1s" targets: "minority" }
+    run { duration: "10s" })");
+  Exits(0, "fuzz gossip.txtpb --runs 30 --corpus main");
+  Exits(
+      0,
+      "fuzz gossip.txtpb --runs 30 --corpus slow --set cluster.config.rumours=none --set cluster.config.pause=1s..2s");
+  const std::string json = Exits(0, "merge slow --baseline main --format json");
+  EXPECT_EQ(harness::TextsOf(json, "verdict").at(0), "worse");
+  EXPECT_THAT(harness::TextsOf(json, "label").at(0), HasSubstr("delay of spans until on all nodes"));
+  EXPECT_THAT(Exits(0, "merge slow --baseline main"),
+              ContainsRegex("better +gossip.txtpb gossip: updates received again"));
+  EXPECT_THAT(Exits(0, "merge main --baseline slow"), ContainsRegex("better .*delay of spans"));
 }
 
 TEST_F(TwoBuilds, BuildsThatWereNotComparedDoNotPass) {
