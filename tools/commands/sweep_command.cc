@@ -182,8 +182,9 @@ int SweepCommand(const SweepOptions& options) {
     if (outcome.stopped) break;
     has_untested_column |= is_untested && SumOf(column.summary.demands, &TargetTotals::tested) == 0;
     if (point.storm) {
-      const std::string text = "was lengthened to " + core::FormatDuration(*point.storm) + ", so that the fault fits";
-      column.summary.notes[{"run.duration", text}] = column.summary.runs;
+      const std::string text =
+          "run.duration was lengthened to " + core::FormatDuration(*point.storm) + ", so that the fault fits";
+      column.summary.notes[{"", text}] = column.summary.runs;
     }
     columns.push_back(std::move(column));
   }

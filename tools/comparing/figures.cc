@@ -43,6 +43,7 @@ using Of = const FigureSubject&;
 using Value = std::optional<std::uint64_t>;
 
 constexpr std::uint64_t kThousand = 1000, kMillion = 1'000'000;
+constexpr std::uint64_t kPending = Reading::kNever - 1;  // becomes Reading::is_pending
 constexpr bool kIsInBrief = true;
 
 // ---- how values are read -----------------------------------------------------------------------
@@ -74,9 +75,16 @@ bool HasStage(Of of, sim::SpanStage stage) {
   return of.levels.delays && (stage != kEverywhere || of.levels.delays->has_replicas);
 }
 
+// Of the spans that have not arrived, only the lost ones rank last for certain.
 template <sim::SpanStage kStage, std::uint32_t kPercent>
 Value Delay(Of of) {
-  return HasStage(of, kStage) ? Percentile((*of.delays)[static_cast<std::size_t>(kStage)], kPercent) : std::nullopt;
+  if (!HasStage(of, kStage)) return std::nullopt;
+  const sim::Delays& delays = (*of.delays)[static_cast<std::size_t>(kStage)];
+  const Value delay = Percentile(delays, kPercent);
+  if (delay != Reading::kNever || !of.levels.has_pending_spans) return delay;
+  const SpanTotals& spans = of.summary.spans;
+  const std::uint64_t lost = spans.lost - (kStage == kAcknowledged ? std::min(spans.acknowledged_lost, spans.lost) : 0);
+  return 100 * lost > (100 - kPercent) * delays.count() ? Reading::kNever : kPending;
 }
 
 template <sim::SpanStage kStage>
@@ -131,11 +139,6 @@ Value Visible(Of of, Statistic statistic) {
 }
 
 Value OfSpans(Of of, std::uint64_t count) { return If(of.summary.spans.runs > 0, count); }
-
-template <class Amount>
-Value OfChildren(Of of, Amount amount) {
-  return If(of.summary.spans.children > 0, amount);
-}
 
 Value TimeToDecide(Of of) {
   return of.levels.has_decisions ? Field(of.summary.tiers, &sim::TierCounts::mean_decision) : std::nullopt;
@@ -380,9 +383,6 @@ constexpr Figure kFigures[] = {
      [](Of of) { return Field(of.levels.requests, &sim::RequestCounts::refused); }, "requests.refused"},
     {"requests_timed_out", "requests timed out", kCount, kHigher, kFelt, kDetail,
      [](Of of) { return Field(of.levels.requests, &sim::RequestCounts::timed_out); }, "requests.timed_out"},
-    {"waited_ns", "time in which callers waited", kTime, kHigher, kFelt, kDetail,
-     [](Of of) { return If(of.levels.first_hop.has_value(), of.levels.waited_microseconds * kThousand); },
-     "service.waited_ns"},
 
     // Acknowledged writes.
     {"writes_lost", "writes lost", kCount, kHigher, kFelt, kAlarm, [](Of of) { return Audited(of, &Fates::lost); }},
@@ -443,9 +443,9 @@ constexpr Figure kFigures[] = {
     {"spans_duplicated", "spans received twice", kCount, kHigher, kCost, kRow,
      [](Of of) { return OfSpans(of, of.summary.spans.duplicated); }, "spans.account.duplicated"},
     {"early_children", "children before their parent", kCount, kHigher, kFelt, kRow,
-     [](Of of) { return OfChildren(of, of.summary.spans.early_children); }, "spans.early_children"},
-    {"most_early_ns", "earliest child, by", kTime, kHigher, kFelt, kRow,
-     [](Of of) { return OfChildren(of, of.summary.spans.most_early); }, "spans.most_early_ns"},
+     [](Of of) { return If(of.summary.spans.children > 0, of.summary.spans.early_children); }, "spans.early_children"},
+    {"most_early_ns", "largest inversion of times", kTime, kHigher, kFelt, kRow,
+     [](Of of) { return If(of.summary.spans.early_children > 0, of.summary.spans.most_early); }, "spans.most_early_ns"},
     {"spans_emitted", "spans emitted", kCount, kNeither, kSymptom, kRow,
      [](Of of) { return OfSpans(of, of.summary.spans.spans); }, "spans.emitted"},
     {"spans_acknowledged", "spans acknowledged", kCount, kLower, kSymptom, kDetail,
@@ -545,7 +545,7 @@ constexpr Figure kFigures[] = {
     {"bytes_between_nodes", "bytes between nodes", kBytes, kHigher, kCost, kDetail,
      [](Of of) { return of.levels.bytes_between_nodes; }},
 
-    // Recovery, from the end of the faults.
+    // Recovery and waiting.
     {"recovery_commit_median_ns",
      "median recovery until the next commit",
      kTime,
@@ -588,6 +588,9 @@ constexpr Figure kFigures[] = {
      {"recovery until", "it is on all nodes", "longest"}},
     {"longest_lag_ns", "longest lag of a node", kTime, kHigher, kSymptom, kDetail,
      [](Of of) { return If(of.levels.first_hop.has_value(), of.levels.longest_lag); }, "behind.longest_ns"},
+    {"waited_ns", "time in which callers waited", kTime, kHigher, kFelt, kDetail,
+     [](Of of) { return If(of.levels.first_hop.has_value(), of.levels.waited_microseconds * kThousand); },
+     "service.waited_ns"},
     {"runs_not_recovered", "runs without that commit", kCount, kHigher, kSymptom, kDetail,
      [](Of of) { return Unrecovered(of, &Healing::not_yet); }},
     {"runs_not_recovered_everywhere", "runs without it on all nodes", kCount, kHigher, kSymptom, kDetail,
@@ -645,8 +648,8 @@ class Reader {
   void Read(std::string scope) {
     const Value value = figure_.value(of_);
     if (!value) return;
-    Reading& reading = readings_.emplace_back(Reading{&figure_, std::move(scope), *value});
-    reading.is_pending = reading.IsNever() && of_.levels.has_pending_spans && of_.summary.spans.lost == 0;
+    const bool is_pending = value == kPending;
+    readings_.push_back({&figure_, std::move(scope), is_pending ? Reading::kNever : *value, is_pending});
   }
 
   void ReadRegions() {

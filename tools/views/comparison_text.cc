@@ -50,13 +50,11 @@ void AddVerdict(const Comparison& comparison, const std::string& name, const Cel
   });
 }
 
-// The fewest that any model checked.
+// The most that any model checked.
 TableCell CheckedOperations(const ProtocolResult& standing) {
-  std::uint64_t fewest = standing.guarantee.judged;
-  for (const Cell& cell : standing.cells) {
-    if (cell.judged > 0 && (fewest == 0 || cell.judged < fewest)) fewest = cell.judged;
-  }
-  return {Grouped(fewest)};
+  std::uint64_t most = standing.guarantee.judged;
+  for (const Cell& cell : standing.cells) most = std::max(most, cell.judged);
+  return {Grouped(most)};
 }
 
 const Cell& CellOf(const ProtocolResult& standing, consistency::Consistency wanted) {

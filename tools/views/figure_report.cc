@@ -19,12 +19,13 @@ namespace {
 
 constexpr std::uint64_t kThousand = 1000, kMillion = 1'000'000, kBillion = 1'000'000'000;
 
-// `value / unit`, rounded to three digits. It has at most `decimals` after the point, and all before it.
-std::string ThreeDigits(std::uint64_t value, std::uint64_t unit, int decimals) {
+// `value / unit`, rounded to three digits, or to those below `limit`. It has at most `decimals` after the point, and
+// all before it.
+std::string FewDigits(std::uint64_t value, std::uint64_t unit, int decimals, std::uint64_t limit = kThousand) {
   std::uint64_t scale = 1;
   for (int i = 0; i < decimals; ++i) scale *= 10;
   const auto scaled = [&] { return static_cast<std::uint64_t>((absl::uint128(value) * scale + unit / 2) / unit); };
-  while (scale > 1 && scaled() >= kThousand) scale /= 10;
+  while (scale > 1 && scaled() >= limit) scale /= 10;
   if (scale == 1) return Grouped(scaled());
   return Grouped(scaled() / scale) + "." + std::to_string(scale + scaled() % scale).substr(1);
 }
@@ -34,13 +35,13 @@ bool Reaches(std::uint64_t value, std::uint64_t unit) { return value >= unit - u
 
 std::string TimeText(std::uint64_t nanoseconds) {
   if (nanoseconds == 0) return "0 s";
-  if (Reaches(nanoseconds, kBillion)) return ThreeDigits(nanoseconds, kBillion, 2) + " s";
-  return ThreeDigits(nanoseconds, kMillion, nanoseconds < 10 * kThousand ? 6 : 2) + " ms";
+  if (Reaches(nanoseconds, kBillion)) return FewDigits(nanoseconds, kBillion, 2) + " s";
+  return FewDigits(nanoseconds, kMillion, nanoseconds < 10 * kThousand ? 6 : 2) + " ms";
 }
 
 std::string BytesText(std::uint64_t bytes) {
   for (const auto& [unit, name] : {std::pair{kBillion, " GB"}, {kMillion, " MB"}, {kThousand, " kB"}}) {
-    if (Reaches(bytes, unit)) return ThreeDigits(bytes, unit, 2) + name;
+    if (Reaches(bytes, unit)) return FewDigits(bytes, unit, 2) + name;
   }
   return absl::StrCat(bytes, " B");
 }
@@ -101,7 +102,8 @@ bool HaveEqualCells(const TableRow& one, const TableRow& other) {
 }
 
 // A figure that only says something if it departs from another one.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kRefinements{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kRefinements{{
+    {"acknowledged_spans_lost", "spans_lost"},
     {"least_available_ppm", "available_ppm"},
     {"spans_not_acknowledged", "spans_lost"},
     {"spans_not_stored", "spans_lost"},
@@ -135,7 +137,7 @@ std::string ReadingText(const Reading& reading) {
 }
 
 std::string BriefSeconds(core::Duration time) {
-  return figure_report::ThreeDigits(static_cast<std::uint64_t>(time.count()), figure_report::kBillion, 3);
+  return figure_report::FewDigits(static_cast<std::uint64_t>(time.count()), figure_report::kBillion, 3, 100);
 }
 
 void AddFigureRows(const std::vector<std::vector<Reading>>& columns, Table& table) {
@@ -147,6 +149,8 @@ void AddFigureRows(const std::vector<std::vector<Reading>>& columns, Table& tabl
     const auto whole = places.find(subject.figure->name);
     row.is_implied = !subject.scope.empty() && !subject.scope.starts_with("hop:") && !row.is_alarming &&
                      whole != places.end() && figure_report::HaveEqualCells(row, table.rows[whole->second]);
+    // The harm of one scope would be misread without the whole beside it.
+    if (row.is_alarming && whole != places.end()) table.rows[whole->second].is_alarming = true;
   }
   for (const auto& [fine, coarse] : figure_report::kRefinements) {
     if (!places.contains(fine) || !places.contains(coarse)) continue;

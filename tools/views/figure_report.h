@@ -12,7 +12,7 @@ namespace tools {
 
 // "1,204", "61.2 s", "never", "99.9 %" or "1.20 MB"
 std::string ReadingText(const Reading& reading);
-// "0.012", "1.20" or "120": three digits, but no less than milliseconds.
+// "0.012", "1.2" or "120": two digits, but no less than milliseconds.
 std::string BriefSeconds(core::Duration time);
 
 // Appends a row for each reading that any of the columns has.

@@ -1,7 +1,7 @@
 #include "tools/views/margin_report.h"
 
 #include <algorithm>
-#include <functional>
+#include <iterator>
 #include <map>
 #include <set>
 #include <string_view>
@@ -60,20 +60,23 @@ std::string Words(const Margin& margin, const MarginRange& range, std::size_t wi
          (doubt.empty() ? "" : style.Doubtful("  " + doubt));
 }
 
-// The invariants that held throughout take one line together, and so do those that never checked anything.
-std::vector<Margin> Folded(std::vector<Margin> margins, const MarginRange& range) {
-  const auto fold = [&](const auto& is_folded) {
-    const auto folded = std::ranges::stable_partition(margins, std::not_fn(is_folded));
-    if (folded.size() < 2) return;
-    Margin all = std::ranges::max(folded, {}, [](const Margin& margin) { return margin.held.runs(); });
-    all.invariant = Count(folded.size(), "invariant");
-    margins.erase(folded.begin(), folded.end());
-    margins.push_back(std::move(all));
-  };
-  const auto is_quiet = [](const Margin& margin) { return !margin.breaks_at && !margin.inconclusive_at; };
-  fold([&](const Margin& margin) { return is_quiet(margin) && margin.holds_at == range.end(); });
-  fold([&](const Margin& margin) { return is_quiet(margin) && !margin.holds_at; });
-  return margins;
+// Invariants that did not break, and have the same result, take one line together after the others.
+std::vector<Margin> Folded(const std::vector<Margin>& margins) {
+  std::vector<Margin> lines, groups;
+  for (const Margin& margin : margins) {
+    std::vector<Margin> alike;
+    std::ranges::copy_if(margins, std::back_inserter(alike), [&](const Margin& other) {
+      return !other.breaks_at && other.holds_at == margin.holds_at && other.inconclusive_at == margin.inconclusive_at;
+    });
+    if (margin.breaks_at || alike.size() == 1) {
+      lines.push_back(margin);
+    } else if (margin.invariant == alike.front().invariant) {
+      groups.push_back(std::ranges::max(alike, {}, [](const Margin& other) { return other.held.runs(); }));
+      groups.back().invariant = Count(alike.size(), "invariant");
+    }
+  }
+  lines.insert(lines.end(), groups.begin(), groups.end());
+  return lines;
 }
 
 // "spans begin to be lost at 11.2s: in 1 of 1 run, first seed 1; none at 11.1s"
@@ -226,7 +229,7 @@ std::string MarginText(const MarginReport& report, const Style& style, bool expl
                      RangeText(range) + ", " + (more == UINT64_MAX ? "2^64 seeds" : Count(more + 1, "seed")) + ", " +
                      Count(report.values, "value") + " tried" +
                      (report.finished ? "" : style.Doubtful(", interrupted")) + "\n";
-  const std::vector<Margin> margins = explain ? report.margins : Folded(report.margins, range);
+  const std::vector<Margin> margins = explain ? report.margins : Folded(report.margins);
   std::size_t name_width = 0;
   std::size_t value_width = 0;
   for (const Margin& margin : margins) {

@@ -6,7 +6,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
-#include <tuple>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -66,8 +65,8 @@ class ServiceWords {
 
   // Of many runs, the time at which one outage began says little.
   [[nodiscard]] std::string When(const ServiceTotal& service) const {
-    const std::string length = Seconds(service.longest.length());
-    return run_ != nullptr ? length + " from " + Seconds(service.longest.from) : "up to " + length;
+    if (run_ == nullptr) return "up to " + Rounded(service.longest.length());
+    return Seconds(service.longest.length()) + " from " + Seconds(service.longest.from);
   }
 
   [[nodiscard]] std::string Sentence(const ServiceTotal& service) const {
@@ -91,7 +90,7 @@ class ServiceWords {
     if (!kinds.empty()) {
       text += ", " + Sentence(*kinds.front());
     } else if (HasOutage(hop)) {
-      text += ", longest outage " + (run_ != nullptr ? When(hop) : Seconds(hop.longest.length()));
+      text += ", longest outage " + (run_ != nullptr ? When(hop) : Rounded(hop.longest.length()));
     } else if (!is_unknown) {
       text += ", no outage";
     }
@@ -154,7 +153,7 @@ std::vector<std::vector<Reading>> TriplesOf(const std::vector<Reading>& readings
   return triples;
 }
 
-// "0.012/1.20/61.2 s", or "0.012/never/never"
+// "0.012/1.2/61 s", or "0.012/never/never"
 std::string TripleText(const std::vector<Reading>& triple) {
   std::vector<std::string> texts;
   for (std::size_t i = 0; i < triple.size(); ++i) {
@@ -169,14 +168,21 @@ std::string TripleText(const std::vector<Reading>& triple) {
   return absl::StrJoin(texts, "/");
 }
 
-constexpr const char* kTripleKey = "median/99 %/longest";
+constexpr const char* kTripleKey = "median/p99/max";
 
-// The spans of a region that is cut off are all late, so the median tells most. Null with fewer than two regions.
+// By the 99th percentiles of all stages together. Null with fewer than two regions.
 const sim::SpanDelays::Region* WorstRegion(const sim::SpanDelays& delays) {
   const auto lateness = [](const sim::SpanDelays::Region& region) {
-    const sim::Delays& stored = region.stages[static_cast<std::size_t>(sim::SpanStage::kStored)];
-    const sim::Delays& acknowledged = region.stages[static_cast<std::size_t>(sim::SpanStage::kAcknowledged)];
-    return std::tuple(std::max(stored.Percentile(99), acknowledged.Percentile(99)), stored.Median(), stored.never());
+    std::pair<int, core::Duration> sum{};  // of those that are never, and of the others
+    for (const sim::Delays& stage : region.stages) {
+      const core::Duration delay = stage.Percentile(99);
+      if (delay == sim::Delays::kNever) {
+        ++sum.first;
+      } else {
+        sum.second += delay;
+      }
+    }
+    return sum;
   };
   return delays.regions.size() < 2 ? nullptr : &*std::ranges::max_element(delays.regions, {}, lateness);
 }

@@ -103,7 +103,7 @@ class Sheet {
       if (!heading.empty()) lines_.push_back({part.empty() ? heading : absl::StrCat(heading, " (", part, ")")});
       for (const TableRow* row : rows) {
         if (row->part == part)
-          lines_.push_back({kRowIndent + (heading.empty() ? row->label : row->short_label), row->cells});
+          lines_.push_back({heading.empty() ? row->label : kRowIndent + row->short_label, row->cells});
       }
     }
   }

@@ -64,7 +64,7 @@ TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
         "monotonic-writes", "monotonic-reads", "read-your-writes", "convergence"}) {
     EXPECT_TRUE(Matches(result.out, "  " + weaker + " ", "( *0 of 6){3}")) << weaker;
   }
-  EXPECT_TRUE(Matches(result.out, "  runs with a violation", "( +0 of 6){3}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "runs with a violation", "( +0 of 6){3}")) << result.out;
 }
 
 // ---- without consensus ---------------------------------------------------------------------------
@@ -166,11 +166,11 @@ const std::string kCollectors =
 TEST(Compare, CollectorsAreComparedBySpansAndCosts) {
   const Result result = Faultline(kCollectors + " --verbose");
   EXPECT_EQ(result.code, 0) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  longest recovery timeout", " +300 ms +200 ms")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "longest recovery timeout", " +300 ms +200 ms")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  first hop", "( +[0-9.]+ %( +[0-9.]+ m?s)?){2}")) << result.out;
   EXPECT_TRUE(Matches(result.out, "  the next commit", "( +[0-9.]+ m?s)+")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  bytes per commit", "( +[0-9.]+ kB){2}")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  spans stored on all nodes", " +[0-9, ]+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "bytes per commit", "( +[0-9.]+ kB){2}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "spans stored on all nodes", " +[0-9, ]+")) << result.out;
   for (const std::string of_clients : {"linearizable", "no partition", "CAP trade-off", "latency", "writes"}) {
     EXPECT_THAT(result.out, Not(HasSubstr(of_clients)));
   }
@@ -194,9 +194,9 @@ TEST(Compare, ProtocolsShareTheSwarmConfigurationOfEachSeed) {
       Faultline("compare swarm --protocols raft,raft:max_batch=1 --seeds 1..12 --verbose --progress never");
   EXPECT_LE(result.code, 2) << result.out;
   EXPECT_TRUE(Matches(result.out, "  linearizable", "( +0 of [0-9]+){2}")) << result.out;
-  for (const std::string bound : {"  shortest", "  longest"})
+  for (const std::string bound : {"shortest", "longest"})
     EXPECT_TRUE(Matches(result.out, bound + " recovery timeout", " +([0-9.]+ m?s) +\\1")) << result.out;
-  EXPECT_TRUE(Matches(result.out, "  spans emitted", " +[0-9, ]+")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "spans emitted", " +[0-9, ]+")) << result.out;
 }
 
 // The faults of `run swarm` name Raft's facts and messages, and last for multiples of its timeout.
@@ -288,7 +288,7 @@ TEST(Compare, FitsATerminal) {
   const std::string named = "raft:heartbeat=20ms:election_timeout=100ms..200ms:reads=index:max_batch=64";
   const Result result = Faultline("compare " + path + " --protocols raft," + named + " --seeds 1..2 --progress never");
   EXPECT_EQ(result.code, kUnexpected);
-  EXPECT_TRUE(Matches(result.out, "  runs with a violation", "( +2 of 2){2}")) << result.out;
+  EXPECT_TRUE(Matches(result.out, "runs with a violation", "( +2 of 2){2}")) << result.out;
   EXPECT_THAT(result.out, HasSubstr("violated  raft  "));
   std::istringstream lines(result.out.substr(0, result.out.find(" is not ")));
   for (std::string line; std::getline(lines, line);) EXPECT_LE(line.size(), 80u) << line;
@@ -362,7 +362,7 @@ TEST(Compare, AViolatedInvariantIsNamedAndExitsWithOne) {
   EXPECT_EQ(outcome.code, kUnexpected);
   EXPECT_THAT(outcome.out,
               HasSubstr("violated  broken  acknowledged-is-durable  1 of 2 runs, first seed 2: n1 forgot"));
-  EXPECT_TRUE(Matches(outcome.out, "  runs with a violation", " +0 of 2 +1 of 2")) << outcome.out;
+  EXPECT_TRUE(Matches(outcome.out, "runs with a violation", " +0 of 2 +1 of 2")) << outcome.out;
 }
 
 TEST(Compare, TheDefaultSampleRefutesReadsAtTheLeader) {

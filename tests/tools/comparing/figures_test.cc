@@ -105,6 +105,11 @@ TEST(ListOfFigures, CallsASpanInFlightNotLost) {
   Summary early, complete;
   early.Add(run);
   EXPECT_EQ(TextOf(early, "delay_acknowledged_median_ns"), "not yet");
+  run.spans->lost = 1;
+  Summary one_lost;
+  one_lost.Add(run);
+  EXPECT_EQ(TextOf(one_lost, "delay_acknowledged_median_ns"), "not yet");
+  EXPECT_EQ(TextOf(one_lost, "delay_acknowledged_longest_ns"), "never");
   run.cut_short.clear();
   complete.Add(run);
   EXPECT_EQ(TextOf(complete, "delay_acknowledged_median_ns"), "never");
@@ -130,9 +135,9 @@ TEST(FoldedTable, ShowsWhatDiffersOrAlarmsAndListsTheRest) {
                     {{"differs", {{"1"}, {"2"}}},
                      {"same", {{"3"}, {"3"}}},
                      {.label = "lost", .cells = {{"4"}, {"4"}}, .is_alarming = true}}};
-  EXPECT_EQ(TableText(table, {.width = 80}), "           a  b\n  differs  1  2\n  lost     4  4\nequal: same 3\n");
+  EXPECT_EQ(TableText(table, {.width = 80}), "         a  b\ndiffers  1  2\nlost     4  4\nequal: same 3\n");
   EXPECT_THAT(TableText(table, {.width = 80, .verbose = true}),
-              AllOf(HasSubstr("  same     3  3\n"), Not(HasSubstr("equal"))));
+              AllOf(HasSubstr("same     3  3\n"), Not(HasSubstr("equal"))));
 }
 
 TEST(FoldedTable, FillsTheScreenWithDetailsAndCountsTheOthers) {
@@ -141,7 +146,7 @@ TEST(FoldedTable, FillsTheScreenWithDetailsAndCountsTheOthers) {
     table.rows.push_back({absl::StrCat("detail ", row), {{"1"}, {"2"}}, Figure::Shown::kDetail});
   const std::string text = TableText(table, {.width = 40});
   EXPECT_EQ(LinesOf(text).size(), 23);
-  EXPECT_THAT(text, AllOf(HasSubstr("  detail 20  1  2\n"), HasSubstr("also differ: 19 more with --verbose\n")));
+  EXPECT_THAT(text, AllOf(HasSubstr("detail 20  1  2\n"), HasSubstr("also differ: 19 more with --verbose\n")));
 }
 
 TEST(FoldedTable, FitsAnyWidthAndLosesNoCell) {
@@ -188,7 +193,7 @@ class FiguresOfCommands : public testing::Test, public harness::Workspace {
 TEST_F(FiguresOfCommands, ARunSaysHowLateItsSpansWereAndWhere) {
   for (const std::string seeds : {"", " --seeds 1..2"}) {
     EXPECT_THAT(Exits(0, "run regions.txtpb" + seeds),
-                AllOf(ContainsRegex("\n  delay +median/99 %/longest: acknowledged [0-9.]+/[5-9][0-9.]+/[5-9][0-9.]+ s, "
+                AllOf(ContainsRegex("\n  delay +median/p99/max: acknowledged [0-9.]+/[5-9][0-9.]+/[5-9][0-9.]+ s, "
                                     "stored [^\n]*, on all nodes [^\n]*; worst in ap\n"),
                       ContainsRegex("outage +in ap, no export was accepted for"), HasSubstr("expect.max_delay")));
   }
@@ -223,7 +228,7 @@ TEST_F(FiguresOfCommands, FiveProtocolsStandSideBySideInEightyColumns) {
 }
 
 TEST_F(FiguresOfCommands, ALostSpanNeverArrives) {
-  const std::string run = "run queue.txtpb --set 'faults[0].lasts=20s'";
+  const std::string run = "run queue.txtpb --set 'faults[0].lasts=1m' --set run.duration=71s";
   EXPECT_THAT(Exits(0, run), AllOf(ContainsRegex("stored [^,]*/never"), HasSubstr("spans that never arrived: ")));
   EXPECT_THAT(Json(0, run), HasSubstr(R"("delay_stored_longest_ns":null)"));
   EXPECT_THAT(Exits(2, run + " --set 'faults[0].lasts=1s' --set run.max_events=2000"), Not(HasSubstr("never")));
@@ -231,10 +236,10 @@ TEST_F(FiguresOfCommands, ALostSpanNeverArrives) {
 
 TEST_F(FiguresOfCommands, AMarginFirstSaysWhereSpansBeginToBeLost) {
   const std::string margin = "run queue.txtpb --seed 1 --margin 'faults[0].lasts=1s..1m'";
-  EXPECT_THAT(Exits(0, margin),
-              AllOf(StartsWith("spans begin to be lost at "), ContainsRegex("\noutages begin at .*hop to backend"),
-                    ContainsRegex("\n  [0-9]+ invariants +0 of 1 run violated up to 1m\n"),
-                    ContainsRegex("\n  spans lost +0 ")));
+  EXPECT_THAT(
+      Exits(0, margin),
+      AllOf(StartsWith("spans begin to be lost at "), ContainsRegex("\noutages begin at .*hop to backend"),
+            ContainsRegex("\n  [0-9]+ invariants +0 of 1 run violated up to 1m\n"), ContainsRegex("\nspans lost +0 ")));
   const std::string json = Json(0, margin), onset = json.substr(json.find(R"("figure":"spans_lost")"));
   const std::string begins = TextsOf(onset, "begins_at").at(0), none = TextsOf(onset, "none_at").at(0);
   EXPECT_LE(*core::ParseDuration(begins) - *core::ParseDuration(none), *core::ParseDuration(begins) / 100);
@@ -248,17 +253,19 @@ TEST_F(FiguresOfCommands, AMarginFirstSaysWhereSpansBeginToBeLost) {
 TEST_F(FiguresOfCommands, ASweepHasARowForChildrenThatStartBeforeTheirParents) {
   Write("skew.txtpb", "cluster { protocol: 'raft' } traces { generated { services: 4 } } run { duration: '5s' }");
   EXPECT_THAT(Exits(0, "sweep skew.txtpb --seed 1 --vary cluster.clock.offset=0s,500ms"),
-              AllOf(ContainsRegex("\n  children before their parent +0[ |]+[1-9]"), Not(HasSubstr("\n  spans lost "))));
+              AllOf(ContainsRegex("\nchildren before their parent +0[ |]+[1-9]"), Not(HasSubstr("\nspans lost "))));
 }
 
 TEST_F(FiguresOfCommands, ASweepLengthensTheRunForItsFault) {
   const std::string sweep = "sweep queue.txtpb --seed 1 --vary ";
-  const std::string json = Json(0, sweep + "'faults[0].lasts=5s,1m,2m'");
+  const std::string json = Json(0, sweep + "'faults[0].lasts=5s,40s,1m'");
+  EXPECT_THAT(NumbersOf(json, "spans_lost"), ElementsAre(0, testing::_, Gt(0)));
   EXPECT_THAT(NumbersOf(json, "longest_outage_ns.hop:backend"),
-              ElementsAre(testing::_, Gt(55 * kSecond), Gt(115 * kSecond)));
+              ElementsAre(testing::_, Gt(39 * kSecond), Gt(59 * kSecond)));
   EXPECT_THAT(json,
-              AllOf(HasSubstr("column 2m: run.duration: was lengthened to 131s"), Not(HasSubstr("column 5s: run."))));
-  EXPECT_THAT(NumbersOf(Json(0, sweep + "'faults[0].at=5s,50s'"), "spans_lost"), ElementsAre(Gt(0), Gt(0)));
+              AllOf(HasSubstr("column 1m: run.duration was lengthened to 71s"), Not(HasSubstr("column 5s: run."))));
+  EXPECT_THAT(NumbersOf(Json(0, sweep + "'faults[0].at=5s,50s'"), "longest_outage_ns.hop:backend"),
+              ElementsAre(Gt(29 * kSecond), Gt(29 * kSecond)));
   Exits(3, sweep + "'faults[7].lasts=5m'");
 }
 
@@ -290,7 +297,7 @@ TEST_F(FiguresOfCommands, ARunListsAFigureWithoutASentenceAndAllOnRequest) {
   const std::string run = "run consistency --seed 1 --set cluster.config.reads=follower";
   EXPECT_THAT(Exits(0, run),
               AllOf(ContainsRegex("figures +stale reads [1-9]"), ContainsRegex("latency +median [0-9.]+ ms, 99 % ")));
-  EXPECT_THAT(Exits(0, run + " --verbose"), ContainsRegex("\n  stored bytes +[0-9.]+ [kM]B\n"));
+  EXPECT_THAT(Exits(0, run + " --verbose"), ContainsRegex("\nstored bytes +[0-9.]+ [kM]B\n"));
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ using testing::HasSubstr;
 using testing::Not;
 
 TEST(MarginReach, TheDefaultSampleFindsALossThatOneSeedSurvives) {
-  const std::string out = Faultline("run lossy_links --margin cluster.network.loss=0%..30%").out;
+  const std::string out = Faultline("run lossy_links --margin cluster.network.loss=0%..30% --verbose").out;
   EXPECT_THAT(out, HasSubstr(", 20 seeds, "));
   EXPECT_THAT(out, ContainsRegex("trace-completeness [^\n]*[1-9][0-9]* of 20 runs (violated|inconclusive)"));
   EXPECT_THAT(out, Not(HasSubstr("holds")));
