@@ -174,7 +174,7 @@ class FiguresOfCommands : public testing::Test, public harness::Workspace {
     Write("regions.txtpb", R"(
       cluster { protocol: "raft" nodes: 5 regions { name: "eu" nodes: 3 } regions { name: "ap" nodes: 2 }
                 region_links { from: "eu" to: "ap" latency: "10ms..12ms" } }
-      traces { generated { services: 4 every: "200ms" } exporter { regional: true like: "collector" } }
+      traces { generated { spans_per_second: 20 } exporter { regional: true like: "collector" } }
       faults { kind: "partition" at: "10s" lasts: "60s" targets: "zone:ap" params { key: "own_clients" value: "true" } }
       run { duration: "90s" })");
     Write("queue.txtpb", R"(
