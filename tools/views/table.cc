@@ -68,6 +68,12 @@ std::vector<std::string> PiecesOf(std::string_view name, std::size_t wanted, std
   return pieces;
 }
 
+// "delay of spans (median) until", whose last word leads to the rows.
+std::string HeadingOf(std::string heading, const std::string& part) {
+  if (part.empty()) return heading;
+  return heading.insert(heading.ends_with(" until") ? heading.rfind(' ') : heading.size(), " (" + part + ")");
+}
+
 // The lines of a table in one layout.
 class Sheet {
  public:
@@ -100,7 +106,7 @@ class Sheet {
     if (joins_parts && parts.size() > 1) return AddJoined(rows, parts);
     for (const std::string& part : parts) {
       const std::string& heading = rows.front()->heading;
-      if (!heading.empty()) lines_.push_back({part.empty() ? heading : absl::StrCat(heading, " (", part, ")")});
+      if (!heading.empty()) lines_.push_back({HeadingOf(heading, part)});
       for (const TableRow* row : rows) {
         if (row->part == part)
           lines_.push_back({heading.empty() ? row->label : kRowIndent + row->short_label, row->cells});
@@ -242,7 +248,10 @@ class Folder {
     for (const TableRow& row : table.rows) {
       if (!IsOfInterest(row) || IsShown(row, shown_)) continue;
       Rows more = shown_;
-      Show(row, more);
+      for (const TableRow& other : table.rows) {  // a section gets all its details, or none
+        if (&other == &row || (!row.heading.empty() && other.heading == row.heading && IsOfInterest(other)))
+          Show(other, more);
+      }
       if (CountLines(Text(more)) > kScreenLines) break;
       shown_ = std::move(more);
     }
