@@ -2,7 +2,8 @@
 
 #include <algorithm>
 #include <array>
-#include <span>
+#include <map>
+#include <string_view>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -16,6 +17,7 @@ namespace changes_report {
 namespace {
 
 constexpr std::size_t kMostListed = 8;
+constexpr std::size_t kMostOfHeading = 2;  // or the nine delays of spans would hide all other changes
 constexpr const char* kIndent = "              ";
 
 bool IsNever(const CounterChange& change, std::uint64_t value) {
@@ -38,9 +40,15 @@ std::string AsActivity(const CounterChange& change) { return ChangeLine("activit
 
 std::string ListText(const std::vector<CounterChange>& all, std::string (*text_of)(const CounterChange&),
                      bool verbose) {
-  const std::size_t listed = verbose ? all.size() : std::min(all.size(), kMostListed);
   std::string text;
-  for (const CounterChange& change : std::span(all).first(listed)) text += text_of(change);
+  std::size_t listed = 0;
+  std::map<std::string_view, std::size_t> seen;  // by heading
+  for (const CounterChange& change : all) {
+    const std::string_view heading = change.reading ? change.reading->figure->grid.heading : "";
+    if (!verbose && (listed == kMostListed || (!heading.empty() && ++seen[heading] > kMostOfHeading))) continue;
+    text += text_of(change);
+    ++listed;
+  }
   if (listed < all.size()) absl::StrAppend(&text, kIndent, "and ", all.size() - listed, " more; see --verbose\n");
   return text;
 }

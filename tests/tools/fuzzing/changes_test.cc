@@ -146,6 +146,18 @@ TEST(Changes, AFigureThatTheBaselineLacksIsNoChangeButOneThatWasZeroIs) {
               ContainsRegex("worse +swarm raft: stale reads up from 0"));
 }
 
+TEST(Changes, ManyDelaysDoNotCrowdOutAnotherFigure) {
+  const auto campaign = [](std::uint64_t value) {
+    std::vector<std::pair<std::string, std::uint64_t>> values{{"announced.LeaderElected", value}};
+    for (const Figure& figure : Figures()) {
+      if (figure.name.starts_with("delay_")) values.emplace_back("figures." + std::string(figure.name), value);
+    }
+    return CampaignWith(values);
+  };
+  EXPECT_THAT(ChangesText(ChangesBetween(campaign(100), campaign(200)), false),
+              AllOf(HasSubstr("elections +100 %"), HasSubstr("and 7 more")));
+}
+
 TEST(Changes, NeverIsWorseThanAnyTime) {
   const std::string name = "figures.delay_stored_longest_ns";
   const BuildChanges found =
