@@ -201,7 +201,8 @@ absl::StatusOr<ValueRuns> MarginSession::RunAt(std::uint64_t value, std::optiona
       doubt = fault_->WhyUntested(experiment->scenario.plan, report);
       if (!doubt.empty()) ++all.untested;
     }
-    AddRun(report, doubt.empty() ? DoubtAbout(report) : doubt, all.findings);
+    if (doubt.empty()) doubt = DoubtAbout(report);
+    AddRun(report, doubt, all.findings);
     AddOnsets(report, doubt, all.onsets);
     all.summary.AddAmounts(report);
     totals_[""].Add(report_.runs + all.runs, report);

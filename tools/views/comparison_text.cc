@@ -151,7 +151,7 @@ std::string TheoremText(const Comparison& comparison, std::size_t width) {
 
 // "violated  raft  epoch-monotone  …"
 std::string LabelledNote(const std::string& word, const std::string& painted, const std::string& rest) {
-  return painted + WrappedText("  " + rest, TableWidth(), word.size(), "          ") + "\n";
+  return painted + WrappedText("  " + rest, TableWidth(), word.size(), "    ") + "\n";
 }
 
 std::string PartitionsText(const Availability& first) {

@@ -219,6 +219,7 @@ class Sheet {
 };
 
 std::string SheetText(const Table& table, const Rows& rows, const TableOptions& options) {
+  if (rows.empty()) return "";
   for (const Layout layout : {Layout{true, ""}, {true, ":"}, {false, ""}, {false, ":"}, {false, ":=_,"}}) {
     if (const Sheet sheet(table, rows, layout, options); sheet.Fits()) return sheet.Text();
   }

@@ -55,8 +55,8 @@ TEST(Size, IsStillAcceptedBySweep) {
 
 TEST(Sweep, TakesAScenarioWithoutTiers) {
   const Workspace here;
-  EXPECT_THAT(here.Exits(0, "sweep sync_off --vary cluster.disk.no_sync=true --seed 1"),
-              ContainsRegex("requests answered +[0-9].*runs that violate acknowledged-is-durable +1"));
+  EXPECT_THAT(here.Exits(0, "sweep sync_off --vary cluster.disk.no_sync=true --seed 1 --verbose"),
+              ContainsRegex("runs that violate\n  acknowledged-is-durable +1.*requests answered +[0-9]"));
   EXPECT_THAT(here.Exits(0, "sweep quiet --vary cluster.nodes=3,5 --seed 1 --format json"),
               ContainsRegex(R"("name":"5","runs":"1","violated":..,"runs_as_expected":"1")"));
 }

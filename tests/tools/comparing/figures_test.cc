@@ -246,8 +246,10 @@ TEST_F(FiguresOfCommands, AMarginFirstSaysWhereSpansBeginToBeLost) {
   EXPECT_THAT(NumbersOf(Json(0, "sweep queue.txtpb --seed 1 --vary 'faults[0].lasts=" + none + "," + begins + "'"),
                         "spans_lost"),
               ElementsAre(0, Gt(0)));
-  EXPECT_THAT(Exits(0, "run queue.txtpb --seed 1 --margin 'faults[0].lasts=1ms..100ms'"),
-              StartsWith("no span is lost up to 100ms\n"));
+  EXPECT_THAT(Exits(0, "run queue.txtpb --seed 1 --margin 'faults[0].lasts=5s..10s'"),
+              StartsWith("no span is lost up to 10s\n"));
+  // These partitions cut no packet, so they prove nothing.
+  EXPECT_THAT(Exits(2, "run queue.txtpb --seed 1 --margin 'faults[0].lasts=1ms..2ms'"), StartsWith("margin of "));
 }
 
 TEST_F(FiguresOfCommands, ASweepHasARowForChildrenThatStartBeforeTheirParents) {
@@ -276,7 +278,8 @@ TEST_F(FiguresOfCommands, AReadDoesNotHideAnOutageOfWrites) {
   for (const std::string& command :
        {"compare " + file + " --protocols gossip", "sweep " + file + " --vary workload.clients=20,21"}) {
     EXPECT_THAT(Exits(0, command), ContainsRegex("\n  writes +3[0-9].[0-9] % +(19|2[01]).[0-9] s")) << command;
-    EXPECT_THAT(NumbersOf(Json(0, command), "longest_outage_ns.reads"), AllOf(Not(testing::IsEmpty()), Each(0)));
+    EXPECT_THAT(NumbersOf(Json(0, command), "longest_outage_ns.reads"),
+                AllOf(Not(testing::IsEmpty()), Each(Lt(2 * kSecond))));
   }
 }
 

@@ -39,7 +39,7 @@ TEST_F(Incidents, WithLifeguardADeafMemberDeclaresFewerHealthyOnesDead) {
   EXPECT_GT(NumbersOf(json, "false_deaths").at(0), NumbersOf(json, "false_deaths").at(1));
   EXPECT_THAT(NumbersOf(json, "failures_detected"), ElementsAre(1, 1));
   EXPECT_THAT(NumbersOf(json, "elections"), IsEmpty());
-  EXPECT_THAT(Exits(0, sweep), AllOf(HasSubstr("false deaths"), HasSubstr("mean time to detect")));
+  EXPECT_THAT(Exits(0, sweep + " --verbose"), AllOf(HasSubstr("false deaths"), HasSubstr("mean time to detect")));
 }
 
 TEST_F(Incidents, ACrashIsNoFalseDeath) {

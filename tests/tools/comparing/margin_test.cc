@@ -278,7 +278,9 @@ TEST_F(MarginCommandTest, JsonHasStableNames) {
   options_.output.json = true;
   const Result result = Run("cluster.nodes=2..102");
   EXPECT_EQ(result.code, kAsExpected) << result.errors;
-  EXPECT_EQ(result.out,
+  const std::size_t added = result.out.find(R"(,"onsets":)");
+  EXPECT_THAT(result.out.substr(added), testing::StartsWith(R"(,"onsets":[],"tried":[{"value":"2","messages_sent":)"));
+  EXPECT_EQ(result.out.substr(0, added),
             "{\"scenario\":\"story\",\"path\":\"cluster.nodes\",\"low\":\"2\",\"high\":\"102\","
             "\"first_seed\":\"1\",\"last_seed\":\"5\",\"values\":\"19\",\"runs\":\"95\",\"cut_short\":\"2\","
             "\"finished\":true,\"margins\":["
@@ -295,7 +297,7 @@ TEST_F(MarginCommandTest, JsonHasStableNames) {
             R"("holds_at":"39","holds_again_at":"60","violated":"5","runs":"5","held":"5"},)"
             R"({"name":"small","result":"unjudged","holds_at":"40","held":"5"}],)"
             "\"replay\":\"faultline run " +
-                options_.scenario + " --set cluster.nodes=2 --seed 1\",\"searched\":\"2..102\",\"notes\":[]}\n");
+                options_.scenario + " --set cluster.nodes=2 --seed 1\",\"searched\":\"2..102\",\"notes\":[]");
 }
 
 TEST_F(MarginCommandTest, VerbosePrintsTheExplanation) {
