@@ -378,7 +378,7 @@ TEST_F(Runs, JsonHasStableNamesAndWideNumbersAsStrings) {
           "\"torn\":\"0\","
           "\"failed\":\"0\",\"damaged\":\"0\",\"found\":\"0\",\"spared\":\"0\"},\"halted\":\"0\","
           "\"violation\":{\"monitor\":\"log-matching\",\"event\":\"100\",\"time_ns\":\"4120000000\",\"node\":\"n2\","
-          "\"explanation\":\"n1 and n2 differ\"}}\n");
+          "\"explanation\":\"n1 and n2 differ\"},\"figures\":{\"messages_sent\":\"10\",\"events\":\"100\"}}\n");
 }
 
 TEST_F(Runs, QuietSaysNothingWhenAllIsAsExpected) {

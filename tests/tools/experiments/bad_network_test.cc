@@ -119,13 +119,16 @@ TEST_F(BadNetwork, CollectorsCanRequireAvailability) {
               Not(ContainsRegex("availability +holds")));
 }
 
+// A run has its longest outage in `service`, in `services` and in `figures`.
+constexpr int kPlaces = 3;
+
 TEST_F(BadNetwork, OneCollectorThatIsCutOffIsNoOutage) {
   Write(
       "s.txtpb",
       "cluster { protocol: 'gossip' nodes: 3 } traces { generated { spans_per_second: 50 } exporter { like: 'sdk' } } "
       "faults { kind: 'partition' at: '10s' lasts: '8s' targets: 'n0' params { key: 'outsiders' value: 'true' } }");
   EXPECT_THAT(NumbersOf(Exits(0, "run s.txtpb --seeds 1..5 --format json"), "longest_outage_ns"),
-              AllOf(SizeIs(5), Each(0)));
+              AllOf(SizeIs(5 * kPlaces), Each(0)));
 }
 
 TEST_F(BadNetwork, RareExportsNeitherInventNorHideAnOutage) {
@@ -133,9 +136,9 @@ TEST_F(BadNetwork, RareExportsNeitherInventNorHideAnOutage) {
         "cluster { protocol: 'gossip' } traces { generated { services: 3 every: '100ms' } exporter { like: 'sdk' } } "
         "faults { kind: 'pause' at: '9s' lasts: '3s' targets: 'n1' }");
   const std::string run = "run s.txtpb --seeds 1..20 --format json";
-  EXPECT_THAT(NumbersOf(Exits(0, run), "longest_outage_ns"), AllOf(SizeIs(20), Each(0)));
+  EXPECT_THAT(NumbersOf(Exits(0, run), "longest_outage_ns"), AllOf(SizeIs(20 * kPlaces), Each(0)));
   EXPECT_THAT(NumbersOf(Exits(0, run + " --set faults[0].targets=all --set faults[0].lasts=2s"), "longest_outage_ns"),
-              AllOf(SizeIs(20), Each(Gt(kSecond))));
+              AllOf(SizeIs(20 * kPlaces), Each(Gt(kSecond))));
 }
 
 TEST_F(BadNetwork, CompareCountsOnlySpansThatNeverArrive) {

@@ -86,7 +86,8 @@ TEST(TierPromises, CommonSettingsOfTheCollectorRun) {
 TEST(TierPromises, ASweepShowsTheLoadOfEachColumn) {
   const std::string command =
       "sweep backpressure --vary 'agent.exporters[0].sending_queue.queue_size=1,1000' --seeds 1..1";
-  EXPECT_THAT(harness::Faultline(command + " --verbose").out, testing::ContainsRegex("spans emitted +1,963 +1,963\n"));
+  EXPECT_THAT(harness::Faultline(command + " --verbose").out,
+              testing::ContainsRegex("spans emitted +1,963[ |]+1,963\n"));
   EXPECT_THAT(harness::Faultline(command + " --format json").out,
               HasSubstr(R"("spans_emitted":"1963","elections":"1",)"));
 }
