@@ -169,7 +169,7 @@ Value Recovery(Of of, Spread Healing::*spread, Statistic statistic) {
   return If(times.count() > 0, (times.*statistic)());
 }
 
-// Transactions commit without a log, whose recovery is what these count.
+// These count the recovery of a log, and transactions commit without one.
 Value Unrecovered(Of of, std::uint64_t Healing::*runs) {
   return Commits(of) && !of.summary.transactions ? Value(of.measures->healing.*runs) : std::nullopt;
 }

@@ -1,4 +1,4 @@
-// Figures: the one list of what faultline measures. `run`, `sweep`, `compare`, `--margin` and `merge --baseline` all
+// Figures: the one list of measured quantities. `run`, `sweep`, `compare`, `--margin` and `merge --baseline` all
 // print from it, so a new figure is one entry in figures.cc and one row in docs/reference/figures.md.
 //
 // A figure is a question, such as the longest outage. A reading is its answer for some runs, either as a whole or for

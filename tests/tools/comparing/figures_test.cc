@@ -1,4 +1,4 @@
-// The one list of figures: its manual, its table, and what `run`, `sweep`, `compare` and `--margin` print from it.
+// The one list of figures: its manual, its table, and the output of `run`, `sweep`, `compare` and `--margin`.
 #include "tools/comparing/figures.h"
 
 #include <algorithm>
