@@ -65,6 +65,8 @@ TEST(Params, FormatsValuesInTheShortestUsualForm) {
   EXPECT_EQ(FormatDuration(1500ms), "1.5s");
   EXPECT_EQ(FormatDuration(90s), "90s");
   EXPECT_EQ(FormatDuration(24h), "24h");
+  EXPECT_EQ(FormatDuration(30 * 24h), "30d");
+  EXPECT_EQ(*ParseDuration("2y12h"), 2 * 365 * 24h + 12h);
   EXPECT_EQ(FormatBetween({1ms, 10ms}), "1ms..10ms");
   EXPECT_EQ(FormatBetween({5ms, 5ms}), "5ms");
   EXPECT_EQ(FormatPartsPerBillion(1'000'000), "0.1%");

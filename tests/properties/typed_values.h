@@ -55,7 +55,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Disk.torn Disk.persist", 25, "0%|30%|100%"},
     {"Disk.order", 30, "prefix|barrier|arbitrary"},
     {"Disk.budget", 25, "quorum|unrestricted"},
-    {"Clock.offset", 40, "1ms|2s|1h", "skew-tolerance"},
+    {"Clock.offset", 40, "1ms|2s|1h|2y", "skew-tolerance"},
     {"Clock.drift", 40, "50ppm|400ppm|5%"},
     {"Clock.uncertainty", 20, "1ms|1s"},
     {"Clock.timer_slack", 25, "1ms|0s..20ms|300ms"},
@@ -87,6 +87,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Exporter.max_backoff Retry.max_interval", 90, "100ms|500ms|2s"},
     {"Exporter.give_up Exporter.deadline", 12, "20ms|1s|never"},
     {"Exporter.like", 15, "sdk|collector"},
+    {"Exporter.regional", 4, "true"},
 
     {"Tier.nodes", 60, "0|1|2|3"},
     {"Tier.durable", 8, "true", "acknowledged-is-delivered"},

@@ -61,11 +61,11 @@ const std::map<std::string, Parameters, std::less<>>& Harmless() {
 }
 // These kinds always act on each victim, so they do nothing only if they have no victim.
 const std::vector<std::string_view>& WithoutChance() {
-  static const std::vector<std::string_view> kinds{"change_parameter", "clock_freeze", "crash", "crash_at_storage_op",
-                                                   "disk_full",        "file_damage",  "hang",  "leap_second",
-                                                   "operation",        "partition",    "pause", "shutdown",
-                                                   "sync_lie",         "vm_pause",     "wipe",  "zone_failure",
-                                                   "handover"};
+  static const std::vector<std::string_view> kinds{"change_parameter", "clock_freeze",   "crash", "crash_at_storage_op",
+                                                   "disk_full",        "file_damage",    "hang",  "leap_second",
+                                                   "operation",        "partition",      "pause", "shutdown",
+                                                   "sync_lie",         "vm_pause",       "wipe",  "zone_failure",
+                                                   "handover",         "rolling_restart"};
   return kinds;
 }
 
@@ -173,8 +173,8 @@ RC_GTEST_PROP(EveryFault, IsUndoneEvenIfItOverlapsOtherFaults, ()) {
 // A window that ends during another window of its kind leaves that one in force, as if it had been alone. The
 // `entangled` kinds are exempt, since their second window depends on the effects of the first.
 TEST(EveryFault, EndingOneWindowKeepsOthersOfItsKindActive) {
-  const std::vector<std::string_view> entangled{"clock_discipline", "clock_freeze", "crash_at_storage_op",
-                                                "hazard",           "shutdown",     "sync_error"};
+  const std::vector<std::string_view> entangled{"clock_discipline", "clock_freeze", "crash_at_storage_op", "hazard",
+                                                "shutdown",         "sync_error",   "rolling_restart"};
   for (const auto& [kind, parameters] : Fierce()) {
     if (Lasts(kind) || std::count(entangled.begin(), entangled.end(), kind) > 0) continue;
     FaultBench both = Busy(7), alone = both;
@@ -186,6 +186,24 @@ TEST(EveryFault, EndingOneWindowKeepsOthersOfItsKindActive) {
     }
     EXPECT_EQ(Difference(both, alone), "") << kind;
   }
+}
+
+TEST(RollingRestart, StopsOneVictimAtATimeAndCountsEach) {
+  FaultBench bench;
+  bench.Begin("rolling_restart", 30s, {{"down", "4s"}, {"deadline", "1s"}}, {"n3", "n0", "n2"});
+  const auto is_only_one_away = [&](std::uint32_t victim) {
+    return !bench.physics.processes[victim].stands() &&
+           std::ranges::count(bench.physics.processes, false, &Process::stands) == 1;
+  };
+  for (const std::uint32_t victim : {3U, 0U, 2U}) {
+    EXPECT_TRUE(is_only_one_away(victim) && bench.physics.processes[victim].up()) << "it finishes its work";
+    bench.Advance(1s);
+    EXPECT_TRUE(is_only_one_away(victim) && !bench.physics.processes[victim].up());
+    bench.Advance(3s);
+    EXPECT_TRUE(std::ranges::all_of(bench.physics.processes, &Process::stands));
+    bench.Advance(6s);
+  }
+  EXPECT_EQ(bench.effects("rolling_restart"), 3U);
 }
 
 TEST(EveryFault, ChangesNothingWithZeroChanceOrMagnitude) {

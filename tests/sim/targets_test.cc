@@ -39,6 +39,16 @@ struct Cluster {
     return nodes;
   }
 
+  Nodes Choose(const std::vector<std::string>& targets) {
+    ActiveFault active;
+    active.window.ordinal = windows++;
+    FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
+    ChooseVictims(targets, plan, scope);
+    Nodes nodes;
+    for (const core::NodeId victim : scope.victims()) nodes.push_back(core::Number(victim));
+    return nodes;
+  }
+
   // Every node that the target selects in `draws` windows, one node per window.
   std::set<std::uint32_t> Ever(std::string_view target, int draws = 200) {
     std::set<std::uint32_t> ever;
@@ -65,6 +75,40 @@ struct Cluster {
 
 const std::set<std::uint32_t> kAnybody{0, 1, 2, 3, 4};
 using Set = std::set<std::uint32_t>;
+
+TEST(Targets, EachRepetitionAddsAVictimWhileOneIsLeft) {
+  Cluster cluster;
+  cluster.physics.roles.leader = 1;
+  cluster.physics.tiers = {{"gateway", 5, 2}};
+  const auto victims = [&](const std::vector<std::string>& targets) {
+    const Nodes nodes = cluster.Choose(targets);
+    return Set(nodes.begin(), nodes.end());
+  };
+  for (int window = 0; window < 100; ++window) {
+    EXPECT_EQ(victims({"any", "any", "any"}).size(), 3U);
+    EXPECT_EQ(victims({"any", "leader"}).size(), 2U);
+    EXPECT_EQ(victims({"shortest_log", "shortest_log"}).size(), 2U);
+    EXPECT_EQ(victims({"state:tail", "state:tail"}).size(), 2U);
+    EXPECT_EQ(victims(std::vector<std::string>(5, "follower")), (Set{0, 2, 3, 4}));
+    EXPECT_EQ(victims({"zone", "zone", "zone"}), kAnybody);
+    EXPECT_EQ(victims({"tier:gateway/any", "tier:gateway/any"}), (Set{5, 6}));
+    EXPECT_EQ(victims({"application", "application"}), Set{7});
+    EXPECT_EQ(victims({"leader", "leader"}), Set{1});
+  }
+}
+
+TEST(Targets, OnlyACollisionChangesTheVictimsOfTheFirstEdition) {
+  Cluster now, before;
+  before.plan.model_edition = kFirstModelEdition;
+  int collisions = 0;
+  for (int window = 0; window < 100; ++window) {
+    const Nodes old = before.Choose({"any", "any"}), victims = now.Choose({"any", "any"});
+    collisions += old.size() == 1 ? 1 : 0;
+    ASSERT_EQ(victims.size(), 2U);
+    EXPECT_TRUE(std::equal(old.begin(), old.end(), victims.begin()));
+  }
+  EXPECT_GT(collisions, 0);
+}
 
 // 10000 draws of one in five: 2000 each, five standard deviations are 200.
 void ExpectUniform(Cluster& cluster, std::string_view target, const Nodes& among) {
