@@ -19,7 +19,8 @@ struct MajorityServes {
   [[nodiscard]] std::string_view WhyNoOccasion() const {
     if (behind_tiers) return "applications export to a tier, and run.serve_within is not given";
     if (!has_looked) return "the run ended before the first look at its requests";
-    return "no bound applies: workload.sticky is set without run.serve_within, or there are over 256 endpoints";
+    return "no bound applies: workload.sticky or traces.exporter.regional is set without run.serve_within, or there "
+           "are over 256 endpoints";
   }
 
   Ruling On(core::NodeId, const facts::BehindTiers&) {

@@ -121,6 +121,13 @@ void SpareClocks(Scenario& scenario) {
   }
 }
 
+// A minority of damaged disks may halt a whole region, whose regional applications then know no node.
+void SpareDisks(Scenario& scenario) {
+  for (const sim::FaultKind* kind : sim::FaultKinds()) {
+    if (kind->traits.loses_synced_data()) scenario.mutable_swarm()->add_without(std::string(kind->name));
+  }
+}
+
 class Swarm {
  public:
   Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
@@ -501,9 +508,13 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   const Duration timeout = DrawTimeout(draw);
   DrawExporter(draw, schedule, timeout, traces);
   if (scenario_.swarm().explore() && !traces.tiers().empty()) DrawOpenTierSettings(Of("open tiers"), scenario_);
+  if (traces.exporter().regional() && traces.tiers().empty() && !scenario_.swarm().tiers()) SpareDisks(scenario_);
   if (!scenario_.swarm().tiers() || !traces.tiers().empty()) return;
   DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
   traces.mutable_exporter()->MergeFrom(given_.traces().exporter());
+  // Some region has no node of the first tier.
+  if (std::cmp_less(std::max(traces.tiers(0).nodes(), 1U), scenario_.cluster().regions_size()))
+    traces.mutable_exporter()->clear_regional();
 }
 
 void Swarm::DrawExporter(Stream& draw, Duration schedule, Duration timeout, faultline::scenarios::Traces& traces) {

@@ -4,7 +4,6 @@
 #include <array>
 #include <chrono>
 #include <string>
-#include <utility>
 
 #include "protocols/core/params.h"
 #include "scenarios/format/tiers.h"
@@ -258,9 +257,6 @@ std::string SettleFor(const faultline::scenarios::Scenario& scenario) {
 void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario) {
   const TierConditions conditions = DrawTierConditions(draw, timeout, scenario);
   TierDrawer(draw, conditions, has_log, scenario).Draw();
-  if (scenario.traces().exporter().regional() &&
-      std::cmp_less(scenario.traces().tiers(0).nodes(), scenario.cluster().regions_size()))
-    scenario.mutable_traces()->mutable_exporter()->clear_regional();  // some region has no node of the first tier
   DrawTierFaults(draw, conditions, scenario);
   if (scenario.run().core().empty() && !CanBypassSilentBackend(scenario.traces()))
     scenario.mutable_run()->set_core("all");

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/invariant.h"
 #include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
@@ -49,17 +50,25 @@ std::vector<sim::Caveat> CaveatsOfRegions(const sim::Plan& plan) {
       plan.core == sim::Core::kQuorum || (plan.windows ? std::ranges::any_of(*plan.windows, ends_a_member)
                                                        : std::ranges::any_of(plan.faults, ends_a_member));
   if (!plan.regional_exports || !may_lose_members) return {};
-  return {{sim::Caveat::Kind::kExcuse, invariants::NamesWithAny(invariants::kOfService | invariants::kOfLosses),
+  return {{sim::Caveat::Kind::kExcuse, invariants::NamesWithAny(invariants::kOfService | invariants::kOfHealedCore),
            "a region may have no node left for its applications (traces.exporter.regional)"}};
 }
 
-// Without a log, nothing makes assemblers agree, so this hint needs no control run.
-std::vector<sim::Caveat> CaveatsOfTiers(const collector::Traffic& traffic, const Protocol& protocol) {
+std::vector<sim::Caveat> CaveatsOfTiers(const collector::tiers::Topology& topology, const Protocol& protocol) {
+  std::vector<sim::Caveat> caveats;
+  // Without a log, nothing makes assemblers agree, so this hint needs no control run.
   const auto must_agree = [](const collector::tiers::Tier& tier) { return tier.assemble && tier.nodes.count > 1; };
-  if (!traffic.tiers.topology || HasLog(protocol) || std::ranges::none_of(traffic.tiers.topology->tiers, must_agree))
-    return {};
-  return {{sim::Caveat::Kind::kHint, invariants::NamesWithAny(invariants::kOfAgreedDecisions),
-           "several assemblers need a cluster.protocol with a replicated log"}};
+  if (!HasLog(protocol) && std::ranges::any_of(topology.tiers, must_agree)) {
+    caveats.push_back({sim::Caveat::Kind::kHint, invariants::NamesWithAny(invariants::kOfAgreedDecisions),
+                       "several assemblers need a cluster.protocol with a replicated log"});
+  }
+  // Which invariants stay idle depends on the backend's protocol.
+  if (topology.MainDestination() != facts::kBackend) {
+    std::vector<std::string_view> all;
+    for (const invariants::Invariant& invariant : invariants::Catalogue()) all.push_back(invariant.name);
+    caveats.push_back({sim::Caveat::Kind::kNoOccasion, std::move(all), "no tier exports to the backend"});
+  }
+  return caveats;
 }
 
 }  // namespace
@@ -72,8 +81,10 @@ core::Duration RequestAmong(std::uint64_t callers, const sim::Plan& plan, const 
 std::vector<sim::Caveat> CaveatsOf(const Experiment& experiment) {
   const Protocol& protocol = *experiment.protocol;
   const sim::Plan& plan = experiment.scenario.plan;
-  if (experiment.traffic && plan.tiers.empty()) return CaveatsOfRegions(plan);
-  if (experiment.traffic) return CaveatsOfTiers(*experiment.traffic, protocol);
+  if (experiment.traffic) {
+    const auto& topology = experiment.traffic->tiers.topology;
+    return topology ? CaveatsOfTiers(*topology, protocol) : CaveatsOfRegions(plan);
+  }
   return CaveatsOfClients(plan, protocol.needs ? protocol.needs(plan) : core::Needs{});
 }
 

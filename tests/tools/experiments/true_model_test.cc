@@ -99,6 +99,11 @@ TEST_F(TrueModel, ARegionWithoutALivingNodeIsNoBugOfTheProtocol) {
   EXPECT_THAT(result.out, HasSubstr("a region may have no node left"));
 }
 
+TEST_F(TrueModel, ASwarmLeavesEachRegionANode) {
+  for (const std::string more : {"", " --set swarm.tiers=true"})
+    Exits(0, "fuzz " + regional_ + " --set cluster.protocol=raft --set faults= --explore --runs 30" + more);
+}
+
 TEST_F(TrueModel, ANoteNamesTheSettingThatHidesTheCostOfACutRegion) {
   EXPECT_THAT(Exits(0, "run " + cut_region_), HasSubstr("traces.exporter.regional"));
   EXPECT_THAT(Exits(0, "run " + regional_), Not(ContainsRegex("regional|own_clients")));
@@ -192,6 +197,7 @@ TEST_F(TrueModel, AStoreMayBeTheOnlyDestination) {
   EXPECT_THAT(Exits(0, "run " + ingesters), ContainsRegex("ingester: [1-9][0-9,]* stored, 0 sampled out, 0 lost"));
   const std::string json = Json(ingesters);
   EXPECT_THAT(NumbersOf(json, "stored"), Each(NumbersOf(json, "emitted").at(0)));
+  Exits(0, "run " + ingesters + " --protocol raft");
   Exits(0, "view " + ingesters + " --output page.html");
 }
 
