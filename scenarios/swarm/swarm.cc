@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <string_view>
+#include <utility>
 
 #include "protocols/core/chooser.h"
 #include "scenarios/format/latency.h"
@@ -121,8 +122,13 @@ void SpareClocks(Scenario& scenario) {
   }
 }
 
-// A minority of damaged disks may halt a whole region, whose regional applications then know no node.
-void SpareDisks(Scenario& scenario) {
+// Regional applications need a node of their own region. A minority of damaged disks may halt all of those, and a short
+// log may keep them lagging for good.
+void SpareRegions(const Scenario& given, Scenario& scenario) {
+  if (!KeepsShortLog(given.cluster()) && KeepsShortLog(scenario.cluster())) {
+    auto& config = *scenario.mutable_cluster()->mutable_config();
+    config.erase(std::ranges::find_if(config, [](const auto& one) { return one.key() == "snapshot_keep"; }));
+  }
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
     if (kind->traits.loses_synced_data()) scenario.mutable_swarm()->add_without(std::string(kind->name));
   }
@@ -508,7 +514,8 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   const Duration timeout = DrawTimeout(draw);
   DrawExporter(draw, schedule, timeout, traces);
   if (scenario_.swarm().explore() && !traces.tiers().empty()) DrawOpenTierSettings(Of("open tiers"), scenario_);
-  if (traces.exporter().regional() && traces.tiers().empty() && !scenario_.swarm().tiers()) SpareDisks(scenario_);
+  if (traces.exporter().regional() && traces.tiers().empty() && !scenario_.swarm().tiers())
+    SpareRegions(given_, scenario_);
   if (!scenario_.swarm().tiers() || !traces.tiers().empty()) return;
   DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
   traces.mutable_exporter()->MergeFrom(given_.traces().exporter());

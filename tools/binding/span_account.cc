@@ -55,6 +55,8 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
     backend.stored -= std::min(backend.stored, spans);
     backend.lost[cause] += spans;
   }
+  if (backend.name != "backend")  // a tier's store takes its place
+    report.spans->stored = report.spans->acknowledged = backend.stored;
   account.stored = backend.stored;
   account.sampled_out = backend.sampled_out;
   account.lost = backend.lost;

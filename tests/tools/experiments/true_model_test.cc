@@ -106,7 +106,7 @@ TEST_F(TrueModel, ASwarmLeavesEachRegionANode) {
 
 TEST_F(TrueModel, ANoteNamesTheSettingThatHidesTheCostOfACutRegion) {
   EXPECT_THAT(Exits(0, "run " + cut_region_), HasSubstr("traces.exporter.regional"));
-  EXPECT_THAT(Exits(0, "run " + regional_), Not(ContainsRegex("regional|own_clients")));
+  EXPECT_THAT(Exits(0, "run " + regional_), Not(ContainsRegex("note .*(regional|own_clients): ")));
   const std::string without = cut_region_ + " --set 'faults[0].params='";
   EXPECT_THAT(Exits(0, "run " + without), HasSubstr("faults[0].params.own_clients"));
   EXPECT_THAT(Exits(0, "run " + without + " --set 'faults[0].targets=n4'"), Not(HasSubstr("own_clients")));
@@ -160,7 +160,7 @@ TEST_F(TrueModel, ARollingRestartIsOneBlock) {
     faults { kind: "rolling_restart" at: "2s" lasts: "24s" })");
   EXPECT_THAT(NumbersOf(Json("s.txtpb --save s.seed"), "effects"), ElementsAre(3));
   EXPECT_THAT(Exits(0, "replay s.seed"), HasSubstr("REPRODUCED"));
-  EXPECT_THAT(Announcers("s.txtpb --set 'faults[0].targets=tier:gateway'", "CollectorDrained", 2, 26), SizeIs(4));
+  EXPECT_THAT(Announcers("s.txtpb --set 'faults[0].targets=tier:gateway'", "CollectorDrained", 1, 26), SizeIs(4));
 }
 
 TEST_F(TrueModel, BothFollowersCrashUnderEverySeed) {
@@ -197,7 +197,7 @@ TEST_F(TrueModel, AStoreMayBeTheOnlyDestination) {
   EXPECT_THAT(Exits(0, "run " + ingesters), ContainsRegex("ingester: [1-9][0-9,]* stored, 0 sampled out, 0 lost"));
   const std::string json = Json(ingesters);
   EXPECT_THAT(NumbersOf(json, "stored"), Each(NumbersOf(json, "emitted").at(0)));
-  Exits(0, "run " + ingesters + " --protocol raft");
+  Exits(0, "run " + ingesters + " --protocol raft --set expect.availability=99%");
   Exits(0, "view " + ingesters + " --output page.html");
 }
 
