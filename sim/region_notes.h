@@ -1,4 +1,4 @@
-// Notes on a region that a partition has cut off as a whole. Two defaults hide what such an outage costs: the region's
+// Notes on a region that a partition has cut off as a whole. Two defaults hide the cost of such an outage. The region's
 // applications and clients pass through the partition, and applications export to the nodes of every region.
 #pragma once
 

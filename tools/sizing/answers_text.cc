@@ -26,7 +26,7 @@ std::string SpreadText(const Sample& sample, std::uint64_t Trial::*count, const 
   return (least.*count == most.*count ? "" : Grouped(least.*count) + "..") + Count(most.*count, unit);
 }
 
-// What a run without a loss shows. It shows nothing if the model has guessed a setting that decides the result.
+// A run without a loss proves nothing if the model has guessed a setting that decides the result.
 std::string LosslessText(const Subject& subject) {
   const auto is_guess = [](const Gap& gap) { return gap.MaySave(Question::kSteady); };
   return std::ranges::any_of(subject.options.gaps, is_guess) ? "loss unknown (none in the model)" : "no loss";
