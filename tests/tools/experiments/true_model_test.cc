@@ -17,7 +17,6 @@ namespace true_model_test {
 namespace {
 
 using harness::NumbersOf;
-using harness::TextsOf;
 using testing::AllOf;
 using testing::ContainsRegex;
 using testing::Each;
