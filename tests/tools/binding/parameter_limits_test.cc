@@ -66,7 +66,10 @@ TEST(ParameterLimits, EveryDurationOfAFaultIsBounded) {
     for (const sim::FaultParameter& parameter : kind->parameters) {
       if (parameter.form != sim::FaultParameter::Form::kDuration) continue;
       const std::string name(parameter.name);
-      EXPECT_THAT(sim::CheckParameters(*kind, {{name, "100000h"}}).ToString(), HasSubstr(name + ": want"))
+      // The error of a clock is no wait, and may be years.
+      const bool is_error = kind->traits.moves_clocks && (name == "by" || name == "delta");
+      EXPECT_THAT(sim::CheckParameters(*kind, {{name, is_error ? "51y" : "100000h"}}).ToString(),
+                  HasSubstr(name + ": want"))
           << kind->name;
     }
   }
