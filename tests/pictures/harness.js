@@ -68,7 +68,7 @@ export async function open(t, file, address = "", options = {}) {
   page.on("request", (request) => request.url().startsWith(url) || complaints.push(`requested ${request.url()}`));
   t.after(() => assert.deepEqual(complaints, []));
   await page.goto(url + address);
-  await page.waitForFunction(() => window.viewer ?? window.pipelinePage, null, {timeout: 60_000});
+  await page.waitForFunction(() => window.tabs, null, {timeout: 60_000});
   return page;
 }
 
@@ -81,7 +81,7 @@ export async function press(page, ...keys) {
 
 // The run as the page holds it: each event's lines, and the numbers of delivered and lost packets.
 export async function contentsOf(t, words, program) {
-  const page = await open(t, view([...words, "--no-odds", "--no-twin"], program));
+  const page = await open(t, view([...words, "--no-odds", "--no-twin"], program), "#events");
   return page.evaluate(() => ({
     lines: Array.from(viewer.main.time, (_, event) => viewer.main.linesOf(event)),
     delivered: viewer.main.packets.fate.filter((fate) => fate === Fate.delivered).length,

@@ -16,7 +16,7 @@ async function assertNoMarkup(page, events) {
     }).observe(document, {childList: true, subtree: true});
     for (let event = 0; event < Math.min(events, viewer.main.count); ++event) viewer.select(viewer.main, event);
   }, events);
-  for (const summary of await page.locator("summary").all()) await summary.click();
+  for (const summary of await page.locator("main summary").all()) await summary.click();
   await press(page, "t");
   assert.deepEqual(await page.evaluate(() => [window.ran, foreign.length, document.scripts.length, document.images.length]),
                    [undefined, 0, 2, 0]);
@@ -39,7 +39,10 @@ test("texts of a recorded trace stay text", async (t) => {
   fs.writeFileSync(file, recorded.replace(/"(name|stringValue)":"/g, `$&${markup}`));
   const written = view(["flagship", "--traces", file]);
   assert.ok(!fs.readFileSync(written, "utf8").includes(markup));
-  await assertNoMarkup(await open(t, written), 300);
+  await assertNoMarkup(await open(t, written, "#events"), 300);
+  const pipeline = await open(t, written, "#pipeline");
+  for (const summary of await pipeline.locator("#pipeline summary").all()) await summary.click();
+  assert.deepEqual(await pipeline.evaluate(() => [window.ran, document.scripts.length, document.images.length]), [undefined, 2, 0]);
 
   const run = ["quiet", "--traces", file, "--set", "traces.generated="];
   const asked = [...run, "--trace", faultline(["explain", ...run]).match(/--trace (\w+)/)[1]];

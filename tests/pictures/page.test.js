@@ -121,6 +121,19 @@ test("a click shows the node's state with what changed", async (t) => {
   assert.equal(await selected(page), 3);
 });
 
+test("the node's state stacks its columns in a narrow window, and no value is squeezed", async (t) => {
+  const page = await open(t, view([cause("lost_span_gossip"), "--no-odds", "--no-twin"]));
+  for (const [width, stacks] of [[1400, false], [1100, false], [800, true], [380, true]]) {
+    await page.setViewportSize({width, height: 768});
+    const rows = await page.$$eval("#inspector tr:has(td)", (all) => all.map((row) => [...row.cells].map((cell) => cell.getBoundingClientRect().toJSON())));
+    assert.ok(rows.length > 0);
+    for (const [name, value] of rows) {
+      assert.equal(value.top >= name.bottom, stacks, `at ${width} pixels`);
+      assert.ok(value.width >= 240 && value.right <= width, `at ${width} pixels`);
+    }
+  }
+});
+
 test("dragging moves the diagram, and the wheel zooms around the pointer", async (t) => {
   const page = await open(t, flagship, "#event=3000&scale=steps"), before = await xOf(page, 3000);
   await page.mouse.move(700, 300);
@@ -169,7 +182,7 @@ test("the three scales are true time, even steps, and the logarithm of the gaps"
 });
 
 test("below a pixel events become summaries, and the page has few elements", async (t) => {
-  const page = await open(t, flagship), summarised = () => page.evaluate(() => viewer.diagram.frame.summarised);
+  const page = await open(t, flagship, "#events"), summarised = () => page.evaluate(() => viewer.diagram.frame.summarised);
   assert.equal(await summarised(), true);
   assert.ok((await page.locator("*").count()) < 3000);
   await press(page, ..."++++++++");
@@ -179,7 +192,7 @@ test("below a pixel events become summaries, and the page has few elements", asy
 test("100,000 events take under 15 MB, and the last has its node's fields", async (t) => {
   const file = view(["consistency", "--set", "run.duration=2h", "--set", "run.max_events=100000"]);
   assert.ok(fs.statSync(file).size < 15e6);
-  const page = await open(t, file);
+  const page = await open(t, file, "#events");
   assert.equal(await page.evaluate(() => viewer.main.count), 100_001);
   await page.evaluate(() => viewer.select(viewer.main, viewer.main.lanes[0].events[5]));
   assert.match(await page.textContent("#inspector"), /fields from event 50,000 on/);
@@ -245,7 +258,7 @@ test("a stale read shows the operations that prove it", async (t) => {
 
 test("compare and --margin draw their runs on one axis, with latency and availability", async (t) => {
   faultline(["compare", "consistency", "--protocols", "raft,zab", "--seed", "1", "--view", scratch("compare.html")]);
-  const compared = await open(t, scratch("compare.html"));
+  const compared = await open(t, scratch("compare.html"), "#events");
   const panels = await compared.evaluate(() => viewer.diagram.panels.map(({run, latency}) => ({
     name: run.name, plotted: Boolean(latency), faults: run.faults.map(({text, begin}) => `${text} ${run.time[begin]}`)})));
   assert.deepEqual(panels.map(({name, plotted}) => [name, plotted]), [["raft", true], ["zab", true]]);

@@ -74,7 +74,7 @@ test("a run with a violation opens at its story", async (t) => {
 test("the pointer reads out the plots", async (t) => {
   const file = scratch("outage.html");
   assert.match(faultline(["view", OUTAGE, "-o", file]), /\nlost +\d+ spans for backend at gateway: queue_full\n/);
-  const page = await open(t, file), {x, y, width} = await page.locator(".axis .plot").boundingBox();
+  const page = await open(t, file, "#pipeline"), {x, y, width} = await page.locator(".axis .plot").boundingBox();
   const at = async (second) => {
     await page.mouse.move(x + (width * second) / 30, y + 5);
     return textOf(page, ".row");
@@ -85,7 +85,7 @@ test("the pointer reads out the plots", async (t) => {
 
 test("eight tiers without a loss fit a wide and a narrow window", async (t) => {
   const tiers = Array.from({length: 8}, (_, i) => `tiers { name: "collectors_of_tier_${i}" nodes: ${i === 4 ? 64 : 1} }`);
-  const page = await open(t, view([scenario("eight.txtpb", `generated { services: 2 } ${tiers.join(" ")}`)]));
+  const page = await open(t, view([scenario("eight.txtpb", `generated { services: 2 } ${tiers.join(" ")}`)]), "#pipeline");
   assert.match(await textOf(page, "#pipeline h1"), /^None of \d+ spans lost$/);
   assert.deepEqual([await page.locator(".flow li").count(), await page.locator(".findings").count()], [10, 0]);
   for (const width of [1366, 920, 380]) {

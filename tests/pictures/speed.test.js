@@ -12,7 +12,7 @@ async function secondsToOpen(t, file, most) {
   let least = Infinity, page;
   for (let i = 0; i < TRIES && least >= most; ++i) {
     await page?.close();
-    page = await open(t, file);
+    page = await open(t, file, "#events");
     await nextFrame(page);
     least = Math.min(least, await page.evaluate(() => performance.now() / 1000));
   }

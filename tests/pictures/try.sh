@@ -1,7 +1,7 @@
 #!/bin/sh
 # Runs one file of browser tests.
 #
-#   try.sh BUILD NAME      NAME: page, pipeline, markup, exports, jaeger or speed
+#   try.sh BUILD NAME      NAME: page, service, pipeline, markup, exports, jaeger or speed
 #
 # Exit status: 77 where something that it needs is not installed.
 set -eu

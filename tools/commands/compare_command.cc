@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/nearest.h"
 #include "scenarios/format/file.h"
@@ -32,6 +33,7 @@
 #include "tools/experiments/timeouts.h"
 #include "tools/histories/history_file.h"
 #include "tools/pictures/page.h"
+#include "tools/pictures/service_chart.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/comparison_report.h"
 #include "tools/views/report_text.h"
@@ -429,7 +431,8 @@ void CompareSession::Conclude() {
   for (const Exhibit& exhibit : exhibits) Print(ExhibitText(exhibit, style));
 }
 
-// Writes the page of the first seed's runs, as they were checked: to their ends and under one fault schedule.
+// Writes the page or the SVG of the first seed's runs, as they were checked: to their ends and under one fault
+// schedule.
 absl::Status CompareSession::Draw() const {
   const std::uint64_t seed = comparison_.seeds.first;
   std::vector<NamedExperiment> runs;
@@ -446,8 +449,14 @@ absl::Status CompareSession::Draw() const {
     experiment->scenario.plan.windows = tape;
     runs.push_back({contestant.name, *std::move(experiment)});
   }
-  const absl::StatusOr<Picture> picture = DepictSideBySide(runs, seed, {.odds = 0, .stop = &StopRequested()});
-  return picture.ok() ? scenarios::WriteFile(options_.view, PageOf(*picture)) : picture.status();
+  const bool is_svg = absl::EndsWithIgnoreCase(options_.view, ".svg");
+  PictureOptions how{.odds = 0, .stop = &StopRequested()};
+  if (is_svg) how.timelines = PictureOptions::Timelines::kNone;
+  absl::StatusOr<Picture> picture = DepictSideBySide(runs, seed, how);
+  if (!picture.ok()) return picture.status();
+  picture->opens_at_service = true;
+  return scenarios::WriteFile(options_.view,
+                              is_svg ? ServiceSvg(ChartOfService(*picture), SvgUse::kAlone) : PageOf(*picture));
 }
 
 // Each command includes the first protocol, since its run draws the fault schedule.
@@ -530,7 +539,8 @@ void DescribeCompare(Command& command) {
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
   command.Add("--histories FOLDER", options.histories, "write the history of each run to this folder");
-  command.Add("--view FILE", options.view, "write a page with each protocol's run of the first seed, on one time axis");
+  command.Add("--view FILE", options.view,
+              "draw each protocol's service over time for the first seed: a page, or a picture if FILE ends in .svg");
   command.AddAllowPrograms();
   command.AddOutput(options.output, "print every row; for real collectors beside the model, the details of every run");
   command.SetFooter(

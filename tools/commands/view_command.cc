@@ -15,6 +15,7 @@
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
 #include "tools/pictures/pipeline.h"
+#include "tools/pictures/service_chart.h"
 #include "tools/pictures/story_picture.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
@@ -37,7 +38,7 @@ struct ViewOptions {
   OutputOptions output;
 };
 
-// The timeline of a large run with tiers may end before the violation.
+// The timeline of a large run with spans may end before the violation.
 const std::optional<sim::Violation>& ViewedViolation(const Picture& picture) {
   const std::optional<sim::Violation>& in_timeline = picture.runs.front().violation;
   return in_timeline || !picture.pipeline ? in_timeline : picture.pipeline->report.violation;
@@ -55,7 +56,7 @@ absl::StatusOr<Picture> DepictViewed(const ChosenRun& viewed, const PictureOptio
   return picture;
 }
 
-// It draws the story and not the events, so ExportFormats lacks it.
+// It draws the story or the service and not the events, so ExportFormats lacks it.
 constexpr ExportFormat kSvgFormat{"svg", ".svg", kDrawnLines, "open it in a browser", nullptr, R"(class="faultline")"};
 
 // Null: the HTML page.
@@ -103,7 +104,7 @@ std::string ViewText(const Picture& picture, const std::string& path, const Expo
   const PicturedRun& run = picture.runs.front();
   std::string text = "view          " + picture.about + ": " + run.result + "\n";
   if (picture.twin) text += "              " + picture.runs.back().name + ": " + picture.runs.back().result + "\n";
-  if (picture.pipeline) text += ViewedLosses(*picture.pipeline->report.tiers);
+  if (picture.pipeline) text += ViewedLosses(picture.pipeline->Totals());
   for (const std::string& note : picture.notes) text += "note          " + note + "\n";
   if (window.first > 0) {
     text += "left out      the events before " + Grouped(window.first) + "; --events " + std::to_string(window.last) +
@@ -132,6 +133,8 @@ std::string ViewJson(const Picture& picture, const std::string& path, const std:
 std::pair<std::string, EventWindow> RenderView(const Picture& picture, const ExportFormat* format,
                                                std::optional<std::uint64_t> events) {
   const PicturedRun& run = picture.runs.front();
+  if (run.timeline.events.empty())
+    return {ServiceSvg(ChartOfService(picture), SvgUse::kAlone), {0, run.service->events}};
   const EventWindow all{0, run.NumberOf(run.timeline.events.size() - 1)};
   if (format == nullptr) return {PageOf(picture), all};
   if (run.story) {
@@ -154,6 +157,10 @@ int ViewCommand(const ViewOptions& options) {
   Progress progress(options.output.progress);
   const auto show = [&progress](const std::string& line) { progress.Show(line); };
   const bool page = format == nullptr;
+  // --events and a question ask for the story.
+  const bool may_draw_service = format == &kSvgFormat && !options.events && options.run.question.empty();
+  using Timelines = PictureOptions::Timelines;
+  const Timelines timelines = may_draw_service ? Timelines::kOfViolationsAndIdleRuns : Timelines::kAll;
   const absl::StatusOr<Picture> picture = DepictViewed(*viewed, {.odds = page ? options.odds : 0,
                                                                  .twin = page && options.twin,
                                                                  .fields = page,
@@ -162,7 +169,9 @@ int ViewCommand(const ViewOptions& options) {
                                                                  .progress = show,
                                                                  .pipeline = page,
                                                                  .story = format == &kSvgFormat,
-                                                                 .question = options.run.question});
+                                                                 .question = options.run.question,
+                                                                 .service = page || may_draw_service,
+                                                                 .timelines = timelines});
   progress.Clear();
   if (!picture.ok()) return PrintPictureError(picture.status());
 
@@ -211,9 +220,11 @@ void DescribeView(Command& command) {
     return absl::InvalidArgumentError("--events needs --as: the page has every event");
   });
   command.SetFooter(
-      "The page is one file that needs no network. It opens at the story; press ? for its keys.\n"
-      "A run with tiers of collectors also has the pipeline: where, when and why spans were lost.\n"
-      "svg draws the main lines of the story, as mermaid does for programs; --events limits their number.\n"
+      "The page is one file that needs no network. It opens at the story of a violation; press ? for its keys.\n"
+      "A run that holds opens at its service over time: delays, backlog, failures and faults.\n"
+      "A run with spans also has the pipeline: where, when and why spans were lost.\n"
+      "svg draws the view at which the page opens. With --events it draws that many lines of the story, as\n"
+      "mermaid does for programs.\n"
       "Small causes are easier to read, so shrink first.\n"
       "Exit status: 0 written, even if the run has a violation.\n"
       "Examples:\n"

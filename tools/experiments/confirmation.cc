@@ -65,6 +65,7 @@ absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job
   job.span_observer = nullptr;
   job.extras.timeline.reset();
   job.extras.capture = nullptr;
+  job.extras.service_observer = nullptr;
   job.trail = true;
   absl::StatusOr<sim::Report> second = run(job);
   if (!second.ok()) return second;

@@ -16,6 +16,7 @@
 #include "tools/pictures/data_writer.h"
 #include "tools/pictures/deflate.h"
 #include "tools/pictures/pipeline_data.h"
+#include "tools/pictures/service_chart.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"
 #include "tools/views/waterfall_text.h"
@@ -277,6 +278,7 @@ std::string DataOf(const Picture& picture) {
   out.BeginObject();
   out.Text("about", picture.about);
   out.Flag("twin", picture.twin);
+  out.Flag("opensAtService", picture.opens_at_service);
   const auto write_texts = [&out](std::string_view key, const auto& texts) {
     out.Key(key);
     out.BeginArray();
@@ -285,6 +287,7 @@ std::string DataOf(const Picture& picture) {
   };
   write_texts("settings", picture.settings);
   write_texts("notes", picture.notes);
+  out.Flag("cut", picture.has_cut_timeline);
   write_texts("fates", Timeline::kFateNames);
   if (picture.pipeline) WritePipelineData(*picture.pipeline, out);
   out.Key("runs");
@@ -323,11 +326,13 @@ std::string PageOf(const Picture& picture) {
     style += PageFile("pipeline.css");
   }
   for (const char* name : {"run.js", "scale.js", "pen.js", "pixels.js", "lanes.js", "clients.js", "diagram.js",
-                           "panels.js", "waterfall.js", "viewer.js", "controls.js"}) {
+                           "panels.js", "waterfall.js", "viewer.js", "tabs.js", "controls.js"}) {
     script += "\n" + PageFile(name);
   }
-  return absl::StrReplaceAll(PageFile("page.html"),
-                             {{"@STYLE@", style}, {"@SCRIPT@", script}, {"@DATA@", DataElementOf(picture)}});
+  const std::string service = HasService(picture) ? ServiceSvg(ChartOfService(picture), SvgUse::kInPage) : "";
+  return absl::StrReplaceAll(
+      PageFile("page.html"),
+      {{"@STYLE@", style}, {"@SERVICE@", service}, {"@SCRIPT@", script}, {"@DATA@", DataElementOf(picture)}});
 }
 
 }  // namespace tools

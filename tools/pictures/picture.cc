@@ -15,6 +15,7 @@
 #include "tools/explaining/story.h"
 #include "tools/explaining/twin.h"
 #include "tools/pictures/pipeline.h"
+#include "tools/pictures/run_service.h"
 #include "tools/pictures/story_picture.h"
 #include "tools/shrinking/reduce.h"
 #include "tools/views/report_text.h"
@@ -134,15 +135,34 @@ absl::Status CheckNotStopped(const PictureOptions& options) {
 }
 
 // A first run without recording, to learn its length and outcome.
-absl::StatusOr<sim::Report> Rehearse(const Experiment& experiment, const RunRequest& request,
-                                     const PipelinePicture* pipeline, const PictureOptions& options) {
-  if (pipeline != nullptr && !pipeline->report.violation) return pipeline->report;
-  absl::StatusOr<sim::Report> report = Run(experiment, request);
-  if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
-  if (!report.ok() || pipeline != nullptr || report->events <= kMostPicturedEvents) return report;
-  return absl::InvalidArgumentError(scenarios::Printable(report->scenario) + ": the run has " +
-                                    Count(report->events, "event") + ", and a picture holds " +
-                                    Grouped(kMostPicturedEvents) + "; shrink it, or lower run.max_events");
+struct Rehearsal {
+  sim::Report report{};
+  std::shared_ptr<const PipelinePicture> pipeline{};
+  std::shared_ptr<const RunService> service{};
+};
+
+// The pipeline's run continues after a violation. The service is that of the same run, so that both tabs agree.
+absl::StatusOr<Rehearsal> Rehearse(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options) {
+  Rehearsal rehearsal;
+  ServiceRecorder recorder(experiment);
+  RunRequest request{.seed = seed, .stop = options.stop};
+  if (options.service) request.extras.service_observer = &recorder;
+  if (options.pipeline && experiment.traffic) {
+    absl::StatusOr<PipelinePicture> pipeline =
+        DepictPipeline(experiment, seed, options, std::exchange(request.extras.service_observer, nullptr));
+    if (!pipeline.ok()) return pipeline.status();
+    rehearsal.pipeline = std::make_shared<PipelinePicture>(*std::move(pipeline));
+    rehearsal.report = rehearsal.pipeline->report;
+  }
+  if (!rehearsal.pipeline || rehearsal.report.violation) {
+    absl::StatusOr<sim::Report> report = Run(experiment, request);
+    if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
+    if (!report.ok()) return report.status();
+    rehearsal.report = *std::move(report);
+  }
+  const sim::Report& whole = rehearsal.pipeline ? rehearsal.pipeline->report : rehearsal.report;
+  if (options.service) rehearsal.service = std::make_shared<RunService>(recorder.Finish(whole));
+  return rehearsal;
 }
 
 sim::TimelineOptions TimelineOptionsFor(const sim::Report& report, const PictureOptions& options) {
@@ -150,14 +170,19 @@ sim::TimelineOptions TimelineOptionsFor(const sim::Report& report, const Picture
   return {.fields_from_event = options.fields ? from : UINT64_MAX, .lines = false};
 }
 
-PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const consistency::History& history) {
+PicturedRun WithoutTimeline(const sim::Report& rehearsed) {
   PicturedRun run;
   run.name = "seed " + std::to_string(rehearsed.seed);
   run.result = ResultOf(rehearsed);
   run.outcome = rehearsed.outcome;
   run.digest = core::ToHex(rehearsed.digest);
-  run.end = recorded.simulated;
   run.node_names = rehearsed.node_names;
+  return run;
+}
+
+PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const consistency::History& history) {
+  PicturedRun run = WithoutTimeline(rehearsed);
+  run.end = recorded.simulated;
   run.timeline = std::move(*recorded.timeline);
   MakeDisplayable(run.timeline);
   run.request_texts = TextsOfRequests(run.timeline, history);
@@ -243,20 +268,46 @@ absl::StatusOr<PicturedRun> DepictRun(const Experiment& experiment, const sim::R
 }
 
 // A timeline grows with the spans too. It may be larger if it explains a violation, or answers a question.
-bool FitsTimeline(const sim::Report& report, const PictureOptions& options) {
+bool FitsTimeline(const Rehearsal& rehearsal, const PictureOptions& options) {
+  const sim::Report& report = rehearsal.report;
   if (report.events > kMostPicturedEvents) return false;
+  if (!rehearsal.pipeline || (report.violation && !report.tiers)) return true;
   return !options.question.empty() || report.spans->emitted <= (report.violation ? 500'000U : 100'000U);
 }
 
 absl::StatusOr<PicturedRun> DepictBeginning(Experiment experiment, const sim::Report& rehearsed,
                                             const PictureOptions& options) {
   constexpr std::uint64_t kSpans = 10'000, kEvents = 20'000;
-  experiment.scenario.plan.max_events =
-      std::min(rehearsed.events / (rehearsed.spans->emitted / kSpans + 1) + 1, kEvents);
+  const std::uint64_t spans = rehearsed.spans ? rehearsed.spans->emitted : 0;
+  experiment.scenario.plan.max_events = std::min(rehearsed.events / (spans / kSpans + 1) + 1, kEvents);
   return DepictHolding(
       std::move(experiment),
       {.seed = rehearsed.seed, .stop = options.stop, .extras = {.timeline = sim::TimelineOptions{.lines = false}}},
       rehearsed);
+}
+
+// A run that is too large is cut only if another tab tells what it is about.
+absl::StatusOr<PicturedRun> DepictEvents(const Experiment& experiment, const Rehearsal& rehearsal,
+                                         const PictureOptions& options, Picture& picture) {
+  using Timelines = PictureOptions::Timelines;
+  const sim::Report& report = rehearsal.report;
+  const bool service_tells_all = rehearsal.service && rehearsal.service->has_load() && !report.violation;
+  if (options.timelines == Timelines::kNone || (options.timelines != Timelines::kAll && service_tells_all))
+    return WithoutTimeline(report);
+  if (FitsTimeline(rehearsal, options)) return DepictRun(experiment, report, options);
+  if (!rehearsal.pipeline && !service_tells_all) {
+    return absl::InvalidArgumentError(scenarios::Printable(report.scenario) + ": the run has " +
+                                      Count(report.events, "event") + ", and a picture holds " +
+                                      Grouped(kMostPicturedEvents) + "; shrink it, or lower run.max_events");
+  }
+  absl::StatusOr<PicturedRun> run = DepictBeginning(experiment, report, options);
+  if (!run.ok()) return run;
+  picture.has_cut_timeline = true;
+  if (!options.question.empty())
+    picture.notes.emplace_back("The run is too large for the story of a span or a trace; `explain` tells it.");
+  picture.notes.push_back("The run is large, so Events shows only its first " + Seconds(run->end) +
+                          ". The rest of the page covers the whole run.");
+  return run;
 }
 
 // --- several runs ----------------------------------------------------------------------
@@ -334,36 +385,25 @@ std::string PicturedRun::TextOf(const Timeline::Packet& packet) const { return C
 absl::StatusOr<Picture> Depict(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options) {
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment, seed);
   if (!drawn.ok()) return drawn.status();
+  const absl::StatusOr<Rehearsal> rehearsal = Rehearse(*drawn, seed, options);
+  if (!rehearsal.ok()) return rehearsal.status();
+  const sim::Report& report = rehearsal->report;
   Picture picture;
-  const bool has_tiers = !drawn->scenario.plan.tiers.empty();
-  if (has_tiers && options.pipeline) {
-    absl::StatusOr<PipelinePicture> pipeline = DepictPipeline(*drawn, seed, options);
-    if (!pipeline.ok()) return pipeline.status();
-    picture.pipeline = std::make_shared<PipelinePicture>(*std::move(pipeline));
-  }
-  const absl::StatusOr<sim::Report> report =
-      Rehearse(*drawn, {.seed = seed, .stop = options.stop}, picture.pipeline.get(), options);
-  if (!report.ok()) return report.status();
-  const bool fits = !picture.pipeline || FitsTimeline(*report, options);
-  absl::StatusOr<PicturedRun> run =
-      fits ? DepictRun(*drawn, *report, options) : DepictBeginning(*drawn, *report, options);
+  absl::StatusOr<PicturedRun> run = DepictEvents(*drawn, *rehearsal, options, picture);
   if (!run.ok()) return run.status();
-  if (!fits && !options.question.empty())
-    picture.notes.emplace_back("The run is too large for the story of a span or a trace; `explain` tells it.");
-  if (!fits) {
-    picture.notes.push_back("The run is large, so Events shows only its first " + Seconds(run->end) +
-                            ". Pipeline covers the whole run.");
-  }
-  picture.about = Displayable(report->scenario + " · " + drawn->protocol->name + " · " + run->name);
+  run->service = rehearsal->service;
+  picture.pipeline = rehearsal->pipeline;
+  picture.opens_at_service = !report.violation && !run->opens_at_story;
+  picture.about = Displayable(report.scenario + " · " + drawn->protocol->name + " · " + run->name);
   picture.settings = SettingsOf(*drawn);
   picture.runs.push_back(*std::move(run));
-  if (!report->violation || !fits) return picture;
+  if (!picture.runs.front().violation) return picture;
   const DefaultBudgets& efforts = experiment.protocol->efforts;
-  if (!options.odds && efforts.spare_runs && OddsRunsFor(efforts, *report, options) == 0) {
+  if (!options.odds && efforts.spare_runs && OddsRunsFor(efforts, report, options) == 0) {
     picture.notes.emplace_back("The odds of so long a run take time: `view --odds 100` counts them.");
   }
   if (!options.twin) return picture;
-  if (absl::Status added = AddTwin(*drawn, *report, options, picture); !added.ok()) return added;
+  if (absl::Status added = AddTwin(*drawn, report, options, picture); !added.ok()) return added;
   return picture;
 }
 
@@ -372,9 +412,15 @@ absl::StatusOr<Picture> DepictSideBySide(const std::vector<NamedExperiment>& exp
   Picture picture;
   PictureOptions each = options;
   each.twin = false;
+  each.service = true;
   for (const auto& [name, experiment] : experiments) {
     absl::StatusOr<Picture> one = Depict(experiment, seed, each);
     if (!one.ok()) return one.status();
+    if (picture.runs.empty()) picture.opens_at_service = one->opens_at_service;
+    if (one->has_cut_timeline) {
+      picture.has_cut_timeline = true;
+      for (const std::string& note : one->notes) picture.notes.push_back(Displayable(name) + ": " + note);
+    }
     PicturedRun& run = picture.runs.emplace_back(std::move(one->runs.front()));
     run.name = Displayable(name);
     run.parting = PartingOf(picture.runs.front().timeline, run.timeline);

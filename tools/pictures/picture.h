@@ -33,6 +33,8 @@ struct Proof {
   std::vector<std::string> sentences;
 };
 
+struct RunService;
+
 struct PicturedRun {
   std::string name;    // among the runs of its picture
   std::string result;  // "holds for 45.000 s and 7 612 events"
@@ -58,6 +60,7 @@ struct PicturedRun {
   bool opens_at_story = false;
   // Only of programs. Their timeline leaves events out, so this has the run's own number for each that remains.
   std::vector<std::uint64_t> numbers{};
+  std::shared_ptr<const RunService> service{};  // only on request, and never of a twin
   std::uint64_t NumberOf(std::uint64_t event) const { return numbers.empty() ? event : numbers[event]; }
 
   // "n3", "c0".
@@ -79,6 +82,8 @@ struct Picture {
   bool twin = false;               // the second run is the first one's twin
   std::vector<std::string> notes;  // omissions, with their reasons
   std::shared_ptr<const PipelinePicture> pipeline{};
+  bool opens_at_service = false;  // if the runs have any load
+  bool has_cut_timeline = false;  // of a large run; `notes` say so
 };
 
 struct PictureOptions {
@@ -90,10 +95,15 @@ struct PictureOptions {
   std::uint32_t jobs = 1;
   std::atomic<bool>* stop = nullptr;                   // once it is set, the result is a CancelledError
   std::function<void(const std::string&)> progress{};  // as ExplainHow::progress
-  // With tiers: fill Picture::pipeline. The timeline of a large run then has only its first events.
+  // With applications: fill Picture::pipeline. The timeline of a large run then has only its first events.
   bool pipeline = false;
   bool story = false;   // also of a run that holds
   Question question{};  // about a span or a trace, which is then the story's subject
+  // Fill PicturedRun::service. The timeline of a large run that holds then has only its first events.
+  bool service = false;
+  // A run without a timeline has only its names, its result and its service.
+  enum class Timelines : std::uint8_t { kAll, kOfViolationsAndIdleRuns, kNone };
+  Timelines timelines = Timelines::kAll;
 };
 
 inline constexpr std::uint64_t kMostPicturedEvents = 2'000'000;
@@ -105,7 +115,7 @@ struct NamedExperiment {
   std::string name;
   Experiment experiment;
 };
-// One run of each, under the same seed, without twins. Only the first has odds.
+// One run of each, under the same seed, without twins, and with its service. Only the first has odds.
 absl::StatusOr<Picture> DepictSideBySide(const std::vector<NamedExperiment>& experiments, std::uint64_t seed,
                                          const PictureOptions& options);
 

@@ -26,16 +26,40 @@ std::vector<std::string> ComponentsOfTier(const collector::tiers::Tier& tier) {
   return names;
 }
 
-// In the order of their numbers: the backend, the tiers, the applications.
-std::vector<PipelinePicture::Node> NodesOfPipeline(const Experiment& experiment) {
+// Appends the nodes that have these stages, and then the applications.
+void AddNodesOfPipeline(const Experiment& experiment, const std::vector<std::size_t>& stages,
+                        PipelinePicture& picture) {
+  const std::vector<std::string> names = NodeNamesOf(experiment);
+  for (std::uint32_t node = 0; node < names.size(); ++node)
+    picture.nodes.push_back({NameOfNode(names, node), node < stages.size() ? stages[node] : 0});
+}
+
+// The members are the backend, or they are programs that forward to a backend of one node.
+void LayOutWithoutTiers(const Experiment& experiment, PipelinePicture& picture) {
+  std::vector<std::size_t> stages(experiment.scenario.plan.nodes, 1);
+  if (experiment.protocol->ways.adds_backend) {
+    picture.stages.push_back({"programs"});
+    picture.destinations.front().path.push_back(1);
+    stages.push_back(2);
+  }
+  AddNodesOfPipeline(experiment, stages, picture);
+}
+
+// The nodes are numbered in this order: the backend, the tiers, the applications.
+void LayOutTiers(const Experiment& experiment, PipelinePicture& picture) {
   const collector::tiers::Topology& topology = *experiment.traffic->tiers.topology;
   std::vector<std::size_t> stages(topology.backend.count, topology.tiers.size() + 1);
-  for (std::size_t tier = 0; tier < topology.tiers.size(); ++tier)
-    stages.insert(stages.end(), topology.tiers[tier].nodes.count, tier + 1);
-  std::vector<PipelinePicture::Node> nodes;
-  for (std::string& name : NodeNamesOf(experiment))
-    nodes.push_back({std::move(name), nodes.size() < stages.size() ? stages[nodes.size()] : 0});
-  return nodes;
+  for (const collector::tiers::Tier& tier : topology.tiers) {
+    stages.insert(stages.end(), tier.nodes.count, picture.stages.size());
+    picture.stages.push_back({Displayable(tier.name), ComponentsOfTier(tier)});
+    if (tier.store) picture.destinations.push_back({tier.store->destination, {0}});
+  }
+  for (PipelinePicture::Destination& destination : picture.destinations) {
+    for (std::size_t tier = 0; tier < topology.tiers.size(); ++tier) {
+      if ((topology.tiers[tier].destinations & destination.bit) != 0) destination.path.push_back(tier + 1);
+    }
+  }
+  AddNodesOfPipeline(experiment, stages, picture);
 }
 
 Waterfall::Span WaterfallRowOf(const PipelinePicture::FollowedSpan& span, const SpanLabel& label,
@@ -48,7 +72,8 @@ Waterfall::Span WaterfallRowOf(const PipelinePicture::FollowedSpan& span, const 
   }
   const Fate fate = span.ending.fate;
   row.is_missing = fate == Fate::kLost;
-  row.fate = fate == Fate::kLost       ? absl::StrCat("lost at ", stage, std::string(PhraseOf(span.ending.reason).rest))
+  const std::string why = span.ending.is_missing ? "" : std::string(PhraseOf(span.ending.reason).rest);
+  row.fate = fate == Fate::kLost       ? absl::StrCat("lost at ", stage, why)
              : fate == Fate::kInFlight ? "waits at " + stage
              : fate == Fate::kStored   ? "stored"
                                        : "sampled out";
@@ -69,37 +94,47 @@ void DrawWaterfalls(const Experiment& experiment, PipelinePicture& picture) {
 
 }  // namespace
 
+sim::TierCounts PipelinePicture::Totals() const {
+  if (report.tiers) return *report.tiers;
+  const sim::SpanCounts& spans = *report.spans;
+  sim::DestinationCounts backend{.name = "backend", .stored = spans.stored, .in_flight = spans.in_flight, .lost = {}};
+  if (const auto& account = spans.account) {
+    backend = {backend.name, account->stored, account->sampled_out, account->in_flight, account->lost};
+  } else {
+    if (spans.dropped.contains("sampled_out")) backend.sampled_out = spans.dropped.at("sampled_out");
+    if (spans.lost > 0) backend.lost[{"applications or programs", "missing"}] = spans.lost;
+  }
+  return {.tiers = {}, .destinations = {backend}, .traces = spans.fates, .verdicts = {}};
+}
+
 PipelinePicture LayOutPipeline(const Experiment& experiment) {
-  const std::vector<collector::tiers::Tier>& tiers = experiment.traffic->tiers.topology->tiers;
   PipelinePicture picture;
-  picture.nodes = NodesOfPipeline(experiment);
+  picture.has_tiers = experiment.traffic->tiers.topology != nullptr;
   picture.application_queue_size = experiment.traffic->exporter.max_queue;
   picture.stages.push_back({"applications"});
-  const bool has_backend = experiment.traffic->tiers.topology->MainDestination() == facts::kBackend;
+  const bool has_backend =
+      !picture.has_tiers || experiment.traffic->tiers.topology->MainDestination() == facts::kBackend;
   if (has_backend) picture.destinations.push_back({facts::kBackend, {0}});
-  for (const collector::tiers::Tier& tier : tiers) {
-    picture.stages.push_back({Displayable(tier.name), ComponentsOfTier(tier)});
-    if (tier.store) picture.destinations.push_back({tier.store->destination, {0}});
-  }
+  picture.has_tiers ? LayOutTiers(experiment, picture) : LayOutWithoutTiers(experiment, picture);
+  if (has_backend) picture.destinations.front().path.push_back(picture.stages.size());
   picture.stages.push_back({"backend"});
-  for (PipelinePicture::Destination& destination : picture.destinations) {
-    for (std::size_t tier = 0; tier < tiers.size(); ++tier) {
-      if ((tiers[tier].destinations & destination.bit) != 0) destination.path.push_back(tier + 1);
-    }
-  }
-  if (has_backend) picture.destinations.front().path.push_back(tiers.size() + 1);
   return picture;
 }
 
 absl::StatusOr<PipelinePicture> DepictPipeline(const Experiment& experiment, std::uint64_t seed,
-                                               const PictureOptions& options) {
+                                               const PictureOptions& options, sim::ServiceObserver* service) {
   const RunRequest request{.seed = seed, .stop = options.stop};
   PipelinePicture layout = LayOutPipeline(experiment);
   std::string work = "counting spans";
   const PipelineRecorderOptions how{.reached = [&](core::Duration time) {
     if (options.progress) options.progress(absl::StrCat("  ", work, "  ", Seconds(time)));
   }};
-  absl::StatusOr<PipelinePicture> picture = RecordPipeline(experiment, request, layout, how);
+  RunRequest first = request;
+  first.extras.service_observer = service;
+  absl::StatusOr<PipelinePicture> picture = RecordPipeline(experiment, first, layout, how);
+  if (!picture.ok()) return picture;
+  layout.follows_backend = picture->Totals().destinations.front().lost.contains({"cluster", "disk_lost"});
+  if (layout.follows_backend) picture = RecordPipeline(experiment, request, layout, how);
   if (!picture.ok()) return picture;
   for (const auto& [ending, group] : picture->groups) {
     for (const auto& [rank, trace] : group.examples) layout.traces.try_emplace(trace);

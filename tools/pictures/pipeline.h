@@ -1,4 +1,4 @@
-// Pipeline picture: a whole run with tiers as their operator sees it. It has the fates of spans at each stage, levels
+// Pipeline picture: a whole run with spans as its operator sees it. It has the fates of spans at each stage, levels
 // and losses over time, and the hops of a few traces. Its size does not grow with the number of spans.
 //
 // The seed runs twice, past any violation. The first run finds the traces that went wrong, and the second follows them.
@@ -19,7 +19,7 @@
 namespace tools {
 
 struct PipelinePicture {
-  // The applications, a tier, or the backend.
+  // The applications, a tier, all programs, or the backend.
   struct Stage {
     std::string name;
     std::vector<std::string> components{};
@@ -44,6 +44,7 @@ struct PipelinePicture {
     std::size_t stage = 0;
     Fate fate{};
     facts::DiscardReason reason{};  // of kLost
+    bool is_missing = false;        // of kLost, instead of a reason: it was acknowledged, and never stored
     auto operator<=>(const Ending&) const = default;
   };
   // The spans or traces with one ending.
@@ -92,11 +93,17 @@ struct PipelinePicture {
   std::map<facts::TraceId, FollowedTrace> traces;
   core::Duration plotted{};  // the end of all series: that of the run, unless most of the run is idle
   sim::Report report;
+  bool has_tiers = false;
+  // Count each backend node's copy of a span. That costs memory, so it is set only if the backend has lost spans.
+  bool follows_backend = false;
+
+  // The report's counts. Without tiers, the backend is the only destination.
+  [[nodiscard]] sim::TierCounts Totals() const;
 };
 
-// These two need an experiment with tiers that is no swarm. A layout has only stages, nodes and destinations.
+// These two need an experiment with applications that is no swarm. A layout has only stages, nodes and destinations.
 PipelinePicture LayOutPipeline(const Experiment& experiment);
 absl::StatusOr<PipelinePicture> DepictPipeline(const Experiment& experiment, std::uint64_t seed,
-                                               const PictureOptions& options);
+                                               const PictureOptions& options, sim::ServiceObserver* service = nullptr);
 
 }  // namespace tools

@@ -20,6 +20,7 @@ class PipelineDataWriter : DataWriter {
 
   void WritePipeline(const PipelinePicture& picture) {
     Object("pipeline", [&] {
+      Object("totals", [&] { WriteTiers(picture.Totals(), out_); });
       WriteReport(picture.report);
       Number("plotted", picture.plotted.count());
       Number("bucket", picture.nodes.front().queue.width.count());
@@ -34,7 +35,7 @@ class PipelineDataWriter : DataWriter {
  private:
   void WriteReport(const sim::Report& report) {
     constexpr std::size_t kMostFaults = 2'000;
-    Object("totals", [&] { WriteTiers(*report.tiers, out_); });
+    out_.Flag("ofPrograms", report.programs != nullptr);
     Number("end", report.simulated.count());
     out_.Text("cutShort", report.cut_short);
     List("notes", report.notes, [&](const sim::Note& note) { out_.String(Displayable(NoteText(note))); });
@@ -68,6 +69,7 @@ class PipelineDataWriter : DataWriter {
     Number("destination", ending.destination);
     Number("stage", ending.stage);
     out_.Text("fate", kFates[static_cast<std::size_t>(ending.fate)]);
+    if (ending.is_missing) return out_.Text("reason", "missing");
     if (ending.fate == PipelinePicture::Fate::kLost) Write(ending.reason);
   }
   void Write(facts::DiscardReason reason) {

@@ -105,7 +105,15 @@ class PipelineRecorder {
   void On(const facts::SpanAccepted& f) {
     Take(f.content, f.destinations, processes_[node_].starting ? Action::kRestored : Action::kReceived);
   }
-  void On(const facts::SpanConfirmed& f) { On(facts::SpanForwarded{f.content, kAll}); }
+  // Only a tier announces the copy that it takes. Without tiers, a span that is never stored is missing at the
+  // receiver.
+  void On(const facts::SpanConfirmed& f) {
+    On(facts::SpanForwarded{f.content, kAll});
+    if (picture_.has_tiers) return;
+    ForEach(f.content, kAll, [&](Span& span) {
+      if (span.discarded.reason != Reason::kDiskLost) span.discarded = {now_, 0, Action::kReceived};
+    });
+  }
   void On(const facts::SpanForwarded& f) {
     ++picture_.nodes[node_].forwarded;
     ForEach(f.content, f.destinations, [&](Span& span) {
@@ -130,8 +138,12 @@ class PipelineRecorder {
   }
   void On(const facts::SpanStored& f) {
     ForEach(f.content, facts::kBackend, [&](Span& span) {
+      if (picture_.follows_backend) return File(span);
       if (!std::exchange(span.in_backend, true)) Store(span);
     });
+  }
+  void On(const facts::StoreEmptied&) {
+    if (IsFollowedBackend()) LoseCopies(now_);
   }
 
   void On(const facts::TraceDecided& f) {
@@ -171,7 +183,7 @@ class PipelineRecorder {
     PipelinePicture::Node& node = picture_.nodes[node_];
     Set(node.queue, TimeSeries::kDown);
     Set(node.memory, TimeSeries::kDown);
-    if (node.stage == 0) return LoseCopies(now_);
+    if (node.stage == 0 || IsFollowedBackend()) return LoseCopies(now_);
     if (!processes_[node_].down_since) processes_[node_].down_since = now_;
   }
   void On(const facts::Restarted&) { Set(picture_.nodes[node_].queue, 0); }
@@ -253,11 +265,12 @@ class PipelineRecorder {
 
   // --- endings ---
 
-  // After these losses a request with the span may still wait at a paused receiver, or on a disk.
+  // After these losses a request with the span may still wait at a paused receiver, on a disk, or in a program.
   static bool MayReturn(const Span& span) {
     const Reason reason = span.discarded.reason;
     return !span.in_backend && (reason == Reason::kGaveUp || reason == Reason::kShutdown || reason == Reason::kCrash ||
-                                reason == Reason::kEndpointRemoved || reason == Reason::kOutOfMemory);
+                                reason == Reason::kEndpointRemoved || reason == Reason::kOutOfMemory ||
+                                reason == Reason::kDiskLost || span.discarded.action == Action::kReceived);
   }
   void Sweep() {
     until_sweep_ = options_.generation;
@@ -281,14 +294,15 @@ class PipelineRecorder {
   }
   void Settle(std::size_t destination, const Span& span) {
     const auto [fate, hop] = FateOf(span);
-    const PipelinePicture::Ending ending{destination, picture_.nodes[hop.node].stage, fate, hop.reason};
+    const PipelinePicture::Ending ending{destination, picture_.nodes[hop.node].stage, fate, hop.reason,
+                                         fate == Fate::kLost && hop.action == Action::kReceived};
     if (follows()) picture_.traces[span.trace].spans[span.place].ending = ending;
     Add(ending, hop, span.trace);
   }
   void Add(const PipelinePicture::Ending& ending, const Hop& hop, const facts::TraceId& trace) {
     PipelinePicture::Group& group = picture_.groups[ending];
     ++group.count;
-    ++group.by_node[hop.node];
+    if (!ending.is_missing) ++group.by_node[hop.node];
     group.first = std::min(group.first, hop.time);
     group.last = std::max(group.last, hop.time);
     group.series.Count(hop.time);
@@ -305,6 +319,9 @@ class PipelineRecorder {
       if (std::ranges::count(picture_.destinations[i].path, stage) > 0) return i;
     }
     return 0;
+  }
+  bool IsFollowedBackend() const {
+    return picture_.follows_backend && picture_.nodes[node_].stage == picture_.stages.size() - 1;
   }
   bool follows() const { return !picture_.traces.empty(); }
 
@@ -328,8 +345,9 @@ absl::StatusOr<PipelinePicture> RecordPipeline(const Experiment& experiment, Run
   Observer<PipelineRecorder,
            std::variant<facts::ChildStarted, facts::SpanEmitted, facts::SpanAccepted, facts::SpanConfirmed,
                         facts::SpanForwarded, facts::SpanDropped, facts::SpanDiscarded, facts::SpanFiled,
-                        facts::ReportMerged, facts::SpanStored, facts::TraceDecided, facts::ExporterLevel,
-                        facts::CollectorLevel, facts::Crashed, facts::Restarted, facts::CollectorStarted>>
+                        facts::ReportMerged, facts::SpanStored, facts::StoreEmptied, facts::TraceDecided,
+                        facts::ExporterLevel, facts::CollectorLevel, facts::Crashed, facts::Restarted,
+                        facts::CollectorStarted>>
       observer({&recorder});
   request.keep_going = true;
   request.span_observer = &observer;

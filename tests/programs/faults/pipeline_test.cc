@@ -66,6 +66,10 @@ TEST_F(Relays, AQueueInMemoryIsLostInAKill) {
               AllOf(ContainsRegex("n0 acknowledged a span of the trace .* and n0 restarted at 4"),
                     HasSubstr("missing_in_programs")));
   EXPECT_THAT(Faultline("replay a.seed --allow-programs").out, HasSubstr("REPRODUCED"));
+  Exits(0, "view a.seed --no-twin --allow-programs");
+  const std::string page = Read("a.html");
+  EXPECT_THAT(page.substr(0, page.find("\"runs\":")),
+              AllOf(ContainsRegex("Backlog.*Outages"), HasSubstr(R"("stage":1,"fate":"lost","reason":"missing")")));
 }
 
 TEST_F(Relays, AnUnsyncedQueueIsLostOnlyInAPowerFailure) {

@@ -31,10 +31,11 @@ Experiment Prepared(const std::string& name, const std::vector<std::string>& set
 
 // Subtracts each group from the report's counts, which come from the ledger. Nothing may be left.
 void ExpectCountsOfTheReport(const PipelinePicture& picture) {
-  sim::TierCounts left = *picture.report.tiers;
+  sim::TierCounts left = picture.Totals();
   for (const auto& [ending, group] : picture.groups) {
     sim::DestinationCounts& at = left.destinations.at(ending.destination);
-    const std::string stage = ending.stage == 0 ? "application" : picture.stages[ending.stage].name;
+    std::string stage = ending.stage == 0 ? "application" : picture.stages[ending.stage].name;
+    if (ending.stage + 1 == picture.stages.size()) stage = "cluster";
     const std::string reason(facts::kDiscardReasonNames[static_cast<std::size_t>(ending.reason)]);
     const std::array by_fate{&at.stored,         &at.sampled_out,          &at.in_flight, &at.lost[{stage, reason}],
                              &left.traces.split, &left.traces.contradicted};
@@ -111,6 +112,29 @@ TEST(PipelinePicture, AgreesWithTheReportWhileItForgetsSettledSpans) {
         RecordPipeline(experiment, {.seed = 1}, LayOutPipeline(experiment), {.generation = 800}).value();
     ExpectCountsOfTheReport(picture);
     EXPECT_EQ(picture.report.digest, tools::Run(experiment, {.seed = 1, .keep_going = true})->digest);
+  }
+}
+
+TEST(PipelinePicture, AgreesWithTheReportWithoutTiers) {
+  for (const char* protocol : {"raft", "gossip"}) {
+    SCOPED_TRACE(protocol);
+    const Experiment experiment = Prepared("flagship", {std::string("cluster.protocol=") + protocol,
+                                                        "traces.exporter.max_queue=8", "traces.exporter.max_batch=4"});
+    const PipelinePicture picture = DepictPipeline(experiment, 1, {}).value();
+    EXPECT_GT(picture.groups.at({0, 0, Fate::kLost, DiscardReason::kQueueFull}).count, 0);
+    EXPECT_GT(picture.groups.at({0, 1, Fate::kStored}).count, 0);
+    ExpectCountsOfTheReport(picture);
+  }
+}
+
+TEST(PipelinePicture, ShowsTheSpansThatTheBackendLost) {
+  for (const char* protocol : {"raft", "multi_paxos", "zab", "gossip", "causal_broadcast"}) {
+    SCOPED_TRACE(protocol);
+    const std::string file = FAULTLINE_SOURCE_DIR "/tests/pictures/causes/lost_span_" + std::string(protocol) + ".seed";
+    const scenarios::LoadedSeed seed = scenarios::LoadSeedFile(file).value();
+    const PipelinePicture picture = DepictPipeline(Prepare(seed).value(), seed.seed, {}).value();
+    EXPECT_GT(picture.groups.at({0, 1, Fate::kLost, DiscardReason::kDiskLost}).count, 0);
+    ExpectCountsOfTheReport(picture);
   }
 }
 

@@ -144,7 +144,7 @@ TEST_F(View, BadInputIsReportedAndWritesNoFile) {
                 [&](const std::string& arguments) { return harness::Exited(kCouldNotRun, InFolder(arguments)); });
   // These messages contain numbers that change with the simulation.
   for (const auto& [arguments, complaint] :
-       {std::pair{"cut.seed", "cut.seed"}, {"consistency --set run.duration=2h", "shrink it"}}) {
+       {std::pair{"cut.seed", "cut.seed"}, {"consistency --set run.duration=2h --as perfetto", "shrink it"}}) {
     const harness::Result result = InFolder(std::string("view ") + arguments);
     EXPECT_EQ(result.code, kCouldNotRun) << arguments;
     EXPECT_THAT(result.out, HasSubstr(complaint));

@@ -125,9 +125,10 @@ async function start() {
   byId("theme").onclick = toggleTheme;
   setTheme(system.matches);
   const picture = await readData();
-  if (picture.pipeline) window.pipelinePage = new PipelinePage(picture);
-  window.onhashchange = () => window.pipelinePage?.open(location.hash) || showEvents(picture);
+  const tabs = new Tabs(picture);
+  window.onhashchange = () => tabs.open(location.hash);
   window.onhashchange();
+  window.tabs = tabs;  // for the console and for tests
 }
 
 start().catch((error) => {

@@ -17,6 +17,13 @@ function table(headings, rows) {
   return element("table", {}, element("tr", {}, headings.map((text) => element("th", {}, text))), rows.map(rowOf));
 }
 
+function headlineOf({runs}) {
+  const [{violation, verdict, result}] = runs;
+  if (violation) return {verdict: violation.rule, tone: verdict, sentence: violation.sentence};
+  if (runs.length === 1) return {verdict, tone: verdict, sentence: result};
+  return {verdict: counted(runs.length, "run"), tone: "", sentence: runs.map(({name}) => name).join(", ")};
+}
+
 class Panels {
   // A click on an event calls `select(run, event, lane)`.
   constructor(select) { this.select = select; }
@@ -24,19 +31,13 @@ class Panels {
   eventLink(run, event, lane) { return link(`event ${grouped(run.numberOf(event))}`, () => this.select(run, event, lane)); }
 
   showHeader(picture) {
-    const run = picture.runs[0];
-    byId("verdict").textContent = run.violation ? run.violation.rule : run.verdict;
-    byId("verdict").className = run.verdict;
-    byId("sentence").textContent = run.violation?.sentence ?? run.result;
-    if (!run.violation && picture.runs.length > 1) {
-      byId("verdict").textContent = counted(picture.runs.length, "run");
-      byId("verdict").className = "";
-      byId("sentence").textContent = picture.runs.map(({name}) => name).join(", ");
-    }
+    const run = picture.runs[0], {verdict, tone, sentence} = headlineOf(picture);
+    byId("verdict").textContent = verdict;
+    byId("verdict").className = `verdict ${tone}`;
+    byId("sentence").textContent = sentence;
     byId("about").textContent = [picture.about, run.violation?.summary].filter(Boolean).join(" · ");
     // The few settings that shrinking leaves are part of the cause.
     if (run.violation && picture.settings.length <= 6) byId("settings").textContent = picture.settings.join(" · ");
-    document.title = `${byId("verdict").textContent} · ${picture.about}`;
   }
 
   showLegend(runs) {

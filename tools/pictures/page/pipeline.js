@@ -1,5 +1,5 @@
-// The operator's view of a run with tiers: where, when and why spans were lost. tools/pictures/pipeline_data.cc writes
-// its data. The address chooses between this view and the events. Names enter the page only as text nodes.
+// The operator's view of a run with spans: where, when and why spans were lost. tools/pictures/pipeline_data.cc writes
+// its data. Names enter the page only as text nodes.
 
 const block = (className, ...children) => element("div", {className}, ...children);
 const scrolling = (ariaLabel, child) => element("div", {className: "scrolling", tabIndex: 0, role: "group", ariaLabel}, child);
@@ -7,7 +7,8 @@ const scrolling = (ariaLabel, child) => element("div", {className: "scrolling", 
 const FINDINGS = ["lost", "in flight", "split", "contradicted"];  // in the order of the table
 
 class PipelinePage {
-  constructor(picture) {
+  // `tabs` leads to the other views.
+  constructor(picture, tabs) {
     const data = (this.data = picture.pipeline), rank = ({fate}) => FINDINGS.indexOf(fate);
     this.findings = data.groups.filter((group) => rank(group) >= 0).sort((a, b) => rank(a) - rank(b) || b.count - a.count);
     this.totals = data.totals.destinations.map((at) => {
@@ -16,33 +17,19 @@ class PipelinePage {
       return {lost, stored, inFlight, emitted: lost + stored + inFlight + Number(at.sampled_out)};
     });
     this.trace = element("section", {id: "followed", tabIndex: -1});
-    document.querySelector("header").prepend(this.tabs("Events"));
-    const [{violation, end, chosen}] = picture.runs;
-    this.comesFirst = !chosen;  // a story does
-    if (!violation && end < data.end) byId("about").after(element("p", {className: "fault"}, picture.notes.join(" ")));
     document.body.append(element("div", {id: "pipeline", role: "main"},
-        this.tabs("Pipeline", element("button", {onclick: toggleTheme}, "Theme")), this.headline(), this.about(picture),
+        tabs, this.headline(), this.about(picture),
         data.destinations.map((_, destination) => this.flow(destination)), this.findingsTable(),
         new PipelinePlots(data, this.findings).element, this.trace, this.tables(), this.notes()));
-    document.title = `Pipeline · ${picture.about}`;
   }
 
-  // Returns whether the address is one of this view.
-  open(address) {
-    const given = new URLSearchParams(address.slice(1)), isFirst = address === "" && this.comesFirst;
-    const shown = isFirst || given.has("pipeline") || given.has("trace");
-    document.body.classList.toggle("at-pipeline", shown);
+  // `given` has the parameters of the address.
+  open(given) {
     this.trace.replaceChildren(...followedTrace(this.data, this.findings, Number(given.get("finding")), given.get("trace")));
     if (given.has("trace")) {
       this.trace.focus({preventScroll: true});
       this.trace.scrollIntoView();
     }
-    return shown;
-  }
-
-  tabs(current, ...more) {
-    return block("choices tabs", more, ["Pipeline", "Events"].map((name) =>
-      element("a", {href: `#${name.toLowerCase()}`, ariaCurrent: String(name === current)}, name)));
   }
 
   groupsOf(destination, fate) { return this.data.groups.filter((group) => group.destination === destination && group.fate === fate); }
@@ -140,7 +127,8 @@ class PipelinePage {
     if (faultCount > faults.length) notes.push(`The page has the first ${grouped(faults.length)} of ${grouped(faultCount)} faults.`);
     const spansAgree = this.totals.every((total, i) => ["lost", "stored"].every((fate) => total[fate] === totalOf(this.groupsOf(i, fate))));
     const tracesAgree = ["split", "contradicted"].every((fate) => Number(totals.traces[fate]) === totalOf(groups.filter((group) => group.fate === fate)));
-    if (!spansAgree || !tracesAgree) notes.push("The totals at the top are those of the report. The other figures differ by copies that arrived very late.");
+    const why = this.data.ofPrograms ? "spans that the programs sampled out or still held" : "copies that arrived very late";
+    if (!spansAgree || !tracesAgree) notes.push(`The totals at the top are those of the report. The other figures differ by ${why}.`);
     return notes.map((note) => element("p", {className: "aside"}, note));
   }
 }

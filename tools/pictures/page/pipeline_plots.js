@@ -99,7 +99,7 @@ class PipelinePlots {
   levelRows(stage) {
     const nodes = this.data.nodes.filter((node) => node.stage === stage), rows = [];
     if (nodes.some(({queueSize}) => queueSize > 0)) rows.push(this.levelRow(nodes, "queue", (level) => `${percent(level / FULL_QUEUE)} full`));
-    if (stage > 0) rows.push(this.levelRow(nodes, "memory", byteSize));
+    if (nodes.some(({memory}) => memory.some((bytes) => bytes > 0))) rows.push(this.levelRow(nodes, "memory", byteSize));
     return rows;
   }
 

@@ -16,6 +16,7 @@ const REASONS = {
   too_large: ["too large", "Their request or trace exceeded a size limit.", "send_batch_max_size, max_recv_msg_size_mib"],
   disk_full: ["disk full", "The persistent queue could not write them."],
   out_of_memory: ["out of memory", "The process exceeded its memory limit and was killed.", "memory_limiter"],
+  missing: ["missing", "They were acknowledged, but never stored. No node reported their loss."],
   "in flight": ["still waiting", "The run ended before they were stored or lost.", "run.settle"],
   split: ["two deciders", "Spans of one trace reached different collectors, and each decided alone."],
   contradicted: ["opposite decisions", "One part of a trace was kept, and another was sampled out.", "decision_cache"],

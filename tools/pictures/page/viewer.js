@@ -3,7 +3,7 @@
 
 const OPENING_EVENTS = 44;  // how many events of a long run are shown at first, up to its violation
 
-const showsEvents = () => !document.body.classList.contains("at-pipeline");
+const showsEvents = () => document.body.dataset.tab === "events";
 
 class Viewer {
   constructor(picture) {
