@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <vector>
 
 #include "protocols/core/types.h"
@@ -13,6 +14,7 @@ struct Measures {
   std::uint64_t false_deaths = 0;
   std::uint64_t undetected = 0;                   // failures
   std::vector<core::Duration> times_to_detect{};  // of the other failures
+  std::optional<std::uint64_t> missed_leaves{};   // unset: no member left
 };
 
 }  // namespace sim

@@ -512,6 +512,8 @@ constexpr Figure kFigures[] = {
      [](Of of) { return Field(of.levels.detection, &Detection::undetected); }},
     {"mean_time_to_detect_ns", "mean time to detect", kTime, kHigher, kSymptom, kRow, &MeanTimeToDetect},
     {"longest_time_to_detect_ns", "longest time to detect", kTime, kHigher, kSymptom, kRow, &LongestTimeToDetect},
+    {"missed_leaves", "leaves that members missed", kCount, kHigher, kSymptom, kRow,
+     [](Of of) { return of.levels.detection.value_or(Detection{}).missed_leaves; }},
     {"suspicions", "members suspected", kCount, kHigher, kSymptom, kRow, &Announced<facts::MemberAccused>,
      "announced.MemberAccused"},
     {"deaths", "members declared dead", kCount, kHigher, kSymptom, kRow, &Announced<facts::MemberDeclaredDead>,

@@ -81,6 +81,7 @@ void Add(const sim::SpanDelays& from, sim::SpanDelays& to) {
 void Add(const sim::Measures& from, LevelTotals::Detection& to) {
   to.false_deaths += from.false_deaths;
   to.undetected += from.undetected;
+  Add(from.missed_leaves, to.missed_leaves);
   for (const core::Duration time : from.times_to_detect) {
     ++to.detected;
     to.microseconds += Microseconds(time);

@@ -39,6 +39,7 @@ struct LevelTotals {
     std::uint64_t detected = 0, undetected = 0;  // failures
     std::uint64_t microseconds = 0;              // to detect them all
     core::Duration longest{};
+    std::optional<std::uint64_t> missed_leaves{};
   };
 
   // An unset field was measured in no run.

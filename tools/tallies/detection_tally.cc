@@ -72,6 +72,10 @@ void DetectionTally::On(core::NodeId node, const facts::InCore& /*fact*/, core::
   core_.insert(node);
 }
 
+void DetectionTally::On(core::NodeId node, const facts::MemberSeen& fact, core::TrueTime /*now*/) {
+  if (fact.status == facts::MemberStatus::kLeft) leaves_[{fact.member, fact.incarnation.value}].insert(node);
+}
+
 sim::Measures DetectionTally::Counts(const std::vector<sim::FaultWindow>& windows) const {
   Troubles troubles = TroublesOf(windows);
   sim::Measures measures;
@@ -95,6 +99,10 @@ sim::Measures DetectionTally::Counts(const std::vector<sim::FaultWindow>& window
     if (failure != nullptr) --measures.undetected;
   }
   measures.false_deaths = falsely_dead.size();
+  for (const auto& [life, informed] : leaves_) {
+    const std::uint64_t missed = plan_.nodes - std::min<std::uint64_t>(informed.size(), plan_.nodes);
+    measures.missed_leaves = measures.missed_leaves.value_or(0) + missed;
+  }
   return measures;
 }
 

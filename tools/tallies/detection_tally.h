@@ -28,7 +28,7 @@ namespace tools {
 class DetectionTally {
  public:
   using Facts = std::variant<facts::ViewRecovered, facts::MemberAccused, facts::MemberDeclaredDead,
-                             facts::ViewInstalled, facts::Crashed, facts::Restarted, facts::InCore>;
+                             facts::ViewInstalled, facts::Crashed, facts::Restarted, facts::InCore, facts::MemberSeen>;
 
   explicit DetectionTally(const sim::Plan& plan) : plan_(plan) {}
 
@@ -40,6 +40,8 @@ class DetectionTally {
   void On(core::NodeId node, const facts::Crashed& fact, core::TrueTime now);
   void On(core::NodeId node, const facts::Restarted& fact, core::TrueTime now);
   void On(core::NodeId node, const facts::InCore& fact, core::TrueTime now);
+  // A leave is missed by each other member that never hears of it.
+  void On(core::NodeId node, const facts::MemberSeen& fact, core::TrueTime now);
 
   [[nodiscard]] sim::Measures Counts(const std::vector<sim::FaultWindow>& windows) const;
 
@@ -71,6 +73,7 @@ class DetectionTally {
   std::vector<Death> deaths_;    // by time
   Periods down_;
   std::set<core::NodeId> core_;
+  std::map<Life, std::set<core::NodeId>> leaves_;  // the members that know of each, with the one that left
 };
 
 }  // namespace tools

@@ -100,6 +100,16 @@ TEST_F(Incidents, AGracefulLeaveIsNoFailure) {
   EXPECT_THAT(NumbersOf(json, "failures_undetected"), ElementsAre(0, 0));
 }
 
+TEST_F(Incidents, AMemberThatIsCutOffMissesALeave) {
+  Write("leave.txtpb", R"(
+    cluster { protocol: "swim" nodes: 5 }
+    faults { kind: "shutdown" at: "2s" lasts: "5s" targets: "n1" }
+    faults { kind: "partition" at: "1.9s" lasts: "1ms" targets: "n4" }
+    run { duration: "30s" })");
+  EXPECT_THAT(NumbersOf(Json(0, "sweep leave.txtpb --vary 'faults[1].lasts=1ms,20s'"), "missed_leaves"),
+              ElementsAre(0, 1));
+}
+
 TEST_F(Incidents, AChosenTimerIsKeptAndItsAdviceWorks) {
   const std::string compare = "compare " + Field("continents.txtpb") + " --seed 1 --protocols raft,";
   const std::string advised = "multi_paxos:election_timeout=2.4s..4.8s";

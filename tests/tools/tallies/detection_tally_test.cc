@@ -41,22 +41,22 @@ sim::Measures Measured(const std::string& kind, const std::vector<std::uint32_t>
 // The fields are the false deaths, the undetected failures and the times to detect.
 TEST(DeclaredDeaths, TheSmallerSideOfAPartitionHasFailed) {
   const std::vector<Declaration> declarations{{9s, 3, 1}, {11s, 0, 3}, {12s, 2, 3}};
-  EXPECT_THAT(Measured("partition", {3}, declarations), FieldsAre(1U, 0U, ElementsAre(6s)));
-  EXPECT_THAT(Measured("partition", {0, 1, 2, 4}, declarations), FieldsAre(1U, 0U, ElementsAre(6s)));
+  EXPECT_THAT(Measured("partition", {3}, declarations), FieldsAre(1U, 0U, ElementsAre(6s), std::nullopt));
+  EXPECT_THAT(Measured("partition", {0, 1, 2, 4}, declarations), FieldsAre(1U, 0U, ElementsAre(6s), std::nullopt));
 }
 
 TEST(DeclaredDeaths, AFailedNodeDetectsNothing) {
-  EXPECT_THAT(Measured("partition", {3, 4}, {{9s, 3, 4}}), FieldsAre(0U, 2U, IsEmpty()));
+  EXPECT_THAT(Measured("partition", {3, 4}, {{9s, 3, 4}}), FieldsAre(0U, 2U, IsEmpty(), std::nullopt));
 }
 
 TEST(DeclaredDeaths, ALateDeclarationIsFalseOnlyIfItsSuspicionWas) {
-  EXPECT_THAT(Measured("pause", {3}, {{21s, 0, 3}}), FieldsAre(0U, 0U, ElementsAre(16s)));
-  EXPECT_THAT(Measured("pause", {3}, {{30s, 0, 3}, {31s, 1, 3}}), FieldsAre(1U, 1U, IsEmpty()));
+  EXPECT_THAT(Measured("pause", {3}, {{21s, 0, 3}}), FieldsAre(0U, 0U, ElementsAre(16s), std::nullopt));
+  EXPECT_THAT(Measured("pause", {3}, {{30s, 0, 3}, {31s, 1, 3}}), FieldsAre(1U, 1U, IsEmpty(), std::nullopt));
 }
 
 TEST(DeclaredDeaths, ABadNetworkForAllLeavesThemHealthy) {
-  EXPECT_THAT(Measured("packet_loss", {0, 1, 2, 3, 4}, {{9s, 0, 3}}), FieldsAre(1U, 0U, IsEmpty()));
-  EXPECT_THAT(Measured("packet_loss", {2, 3}, {{9s, 0, 3}}), FieldsAre(0U, 0U, ElementsAre(4s)));
+  EXPECT_THAT(Measured("packet_loss", {0, 1, 2, 3, 4}, {{9s, 0, 3}}), FieldsAre(1U, 0U, IsEmpty(), std::nullopt));
+  EXPECT_THAT(Measured("packet_loss", {2, 3}, {{9s, 0, 3}}), FieldsAre(0U, 0U, ElementsAre(4s), std::nullopt));
 }
 
 }  // namespace
