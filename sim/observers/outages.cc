@@ -37,7 +37,11 @@ void Outages::Update(std::uint32_t caller, const CallerUpdate& update, core::Tru
   if (core::Rarely(is_new)) Asked(caller, now);
   if (core::Rarely(update.pauses)) {
     const bool is_refused_connection = is_new;  // it fails in the step in which it begins
-    is_refused_connection&& callers_move_on_ ? FailedAtHome(caller, now) : Failed(caller, now);
+    if (is_refused_connection && callers_move_on_) {
+      FailedAtHome(caller, now);
+    } else {
+      Failed(caller, now);
+    }
   }
   state.pauses = update.pauses;
   if (!update.waits) state.is_open = false;
@@ -116,6 +120,11 @@ void Outages::Disabled(bool is_disabled, core::TrueTime now) {
   proven_.push_back({*disabled_since_, now});
   disabled_since_.reset();
   enabled_at_ = now;
+}
+
+// Callers that back off may ask long after the cluster has recovered, so their last failure comes too early.
+void Outages::Elected(core::TrueTime now) {
+  if (IsSeriesProof() && changed_at_ <= series_.last) proven_.push_back({series_.first, now});
 }
 
 void Outages::ShareOutage(Outage outage) {

@@ -4,7 +4,7 @@
 // proofs, while no caller of the group is served:
 //
 // * Several attempts in a row fail. The outage lasts from the start of the first to the start of the last, or to the
-//   next answer if that attempt follows closely.
+//   next answer if that attempt follows closely. If no fault acts after them, it also lasts until the next election.
 // * One attempt is served, but late. One that waited at a paused node says nothing of the other nodes.
 // * Faults have stopped or cut off too many nodes, or make all refuse. The outage is that whole period, whether or
 //   not a caller has noticed it.
@@ -66,6 +66,8 @@ class Outages {
   void FaultBegan(core::TrueTime now);
   // Whether too few nodes run and reach each other, or none of them reaches a caller. Call it whenever a fault acts.
   void Disabled(bool is_disabled, core::TrueTime now);
+  // The receivers have a new leader.
+  void Elected(core::TrueTime now);
   void EndStorm(core::TrueTime now) { storm_ends_ = now; }
 
   // These two are for a group that has only one kind of its callers' requests. Such attempts may be rare.

@@ -250,6 +250,19 @@ void ServiceMeter::Learn(std::uint32_t collector, const facts::AttemptEnded& f, 
   if (state.observer != nullptr) state.TellAttempts(outages, state.plan->hops[1 + connection->hop]);
 }
 
+// The cluster's members are the first nodes.
+void ServiceMeter::Learn(std::uint32_t /*member*/, const facts::LeaderElected& /*f*/, core::TrueTime now) {
+  State& state = *state_;
+  if (state.first_hop.first == 0) {
+    for (State::Group& group : state.groups) {
+      for (Outages& kind : group.by_kind()) kind.Elected(now);
+    }
+  }
+  for (std::size_t later = 0; later < state.later_hops.size(); ++later) {
+    if (state.plan->hops[1 + later].first == 0) state.later_hops[later].Elected(now);
+  }
+}
+
 void ServiceMeter::Asked(std::uint32_t client, core::TrueTime now) {
   State& state = *state_;
   state.kinds[client] = RequestKind::kAny;

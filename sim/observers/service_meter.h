@@ -9,6 +9,7 @@
 #include <cstdint>
 #include <memory>
 
+#include "protocols/core/facts/election_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/types.h"
 #include "sim/observers/caller_update.h"
@@ -45,6 +46,7 @@ class ServiceMeter {
   }
   void Learn(std::uint32_t collector, const facts::QueueChanged& f, core::TrueTime now);
   void Learn(std::uint32_t collector, const facts::AttemptEnded& f, core::TrueTime now);
+  void Learn(std::uint32_t member, const facts::LeaderElected& f, core::TrueTime now);
 
   // --- clients, by their endpoints; see Outages ----------------------------------------
 

@@ -178,6 +178,7 @@ class Meter:
     threshold: float
     end: float
     changes: list  # when faults acted
+    elections: list
 
     def series_of(self, failed, until, others):
         """Splits the failures where nobody asked for long, a fault acted, and another kind was served."""
@@ -209,6 +210,11 @@ class Meter:
                 proven += [(min(part), max(part)) for part in earlier if len(part) >= 3]
                 if len(last) >= 3:
                     proven.append((min(last), until if asked - max(last) <= self.threshold else max(last)))
+                for elected in (time for time in self.elections if since <= time <= until):
+                    known = sorted((one for one in failed if one.ended <= elected), key=lambda one: one.ended)
+                    series = self.series_of(known, elected, others)[-1]
+                    if len(series) >= 3 and not any(max(series) < time <= elected for time in self.changes):
+                        proven.append((min(series), elected))
                 outages += joined(proven)
             since = until
         return [(begin, end) for begin, end in outages if end - begin > self.threshold]
@@ -237,7 +243,8 @@ class Meter:
 def meter_of(report, lines):
     faults = Faults()
     return Meter(int(report["service"]["threshold_ns"]) / 1e9, int(report["simulated_ns"]) / 1e9,
-                 [time for time, text in lines if faults.read(text)])
+                 [time for time, text in lines if faults.read(text)],
+                 [time for time, text in lines if "announces LeaderElected" in text])
 
 
 def in_storm(outages):

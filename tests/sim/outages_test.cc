@@ -49,6 +49,23 @@ TEST_F(OutagesOfCallers, FailuresInARowLastUntilTheLastAttempt) {
   EXPECT_EQ(At(40s).available_per_billion(), 900'000'000U);
 }
 
+TEST_F(OutagesOfCallers, AnElectionAfterTheFailuresExtendsTheOutage) {
+  Ask({1s, 3s, 5s});
+  outages.Failed(kCaller, TrueTime{5100ms});
+  outages.Elected(TrueTime{9s});
+  Serve(30s, 30s + 10ms);
+  EXPECT_EQ(At(40s).longest, 8s);
+}
+
+TEST_F(OutagesOfCallers, AnElectionAfterAnotherFaultExtendsNothing) {
+  Ask({1s, 3s, 5s});
+  outages.Failed(kCaller, TrueTime{5100ms});
+  outages.Disabled(false, TrueTime{8s});
+  outages.Elected(TrueTime{9s});
+  Serve(30s, 30s + 10ms);
+  EXPECT_EQ(At(40s).longest, 4s);
+}
+
 TEST_F(OutagesOfCallers, AnAttemptThatFollowsCloselyExtendsTheOutageToItsAnswer) {
   Ask({1s, 3s, 5s});
   Serve(5100ms, 5300ms);
