@@ -624,6 +624,9 @@ void Engine::EndWindow(ActiveFault& active) {
       if (&windows_[place] != &active) aftermath += HeldUpBy(windows_[place], *plan_);
     }
     for (const core::NodeId victim : active.window.nodes) disturbed_.NoteAftermath(core::Number(victim), aftermath);
+    // On a FIFO link, one such packet holds up all that are sent after the faults.
+    if (HasFifoLink(*plan_) && plan_->model_edition > kFirstModelEdition)
+      aftermath_until_ = std::max(aftermath_until_, aftermath);
   }
   callers_.service.Postpone(physics_.now, aftermath_until_);
 }

@@ -114,9 +114,9 @@ struct KeptLink {
 };
 
 // A seed file keeps the edition of the model that it was found with, and so its course. The second edition came with
-// 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), and distinct victims (targets.h).
+// 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), distinct victims (targets.h), and
+// more time to settle after overlapping delays.
 inline constexpr std::uint32_t kFirstModelEdition = 1, kModelEdition = 2;
-
 
 // One step of the way of exports: the nodes that receive them, and those that send to them.
 struct HopPlan {
@@ -378,7 +378,7 @@ struct Plan {
   std::uint32_t model_edition = kModelEdition;
   std::vector<KeptLink> kept_links{};
   bool regional_exports = false;  // each application exports only to the nodes of its own region
-  std::vector<HopPlan> hops{};  // the applications export to the first; empty: callers ask the cluster
+  std::vector<HopPlan> hops{};    // the applications export to the first; empty: callers ask the cluster
   // From the scenario's `expect`: this share of the spans must reach the stage `delay_until` within `max_delay`.
   std::optional<core::Duration> max_delay{};
   std::string delay_until = "stored";

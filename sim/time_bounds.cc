@@ -162,10 +162,11 @@ facts::TimeToSettle SettleAfter(const Plan& plan, LoadSoFar load, Duration after
   return {aftermath + needed, plan.settle, aftermath + to_converge, plan.workload.clients};
 }
 
+bool HasFifoLink(const Plan& plan) { return plan.peer.fifo || plan.client.fifo || plan.exporter.fifo; }
+
 Duration HeldUpBy(const ActiveFault& active, const Plan& plan) {
   const FaultKind& kind = *FaultKinds()[active.kind];
-  const bool has_fifo_link = plan.peer.fifo || plan.client.fifo || plan.exporter.fifo;
-  if (kind.traits.outlasts_by.empty() || (kind.traits.delays_only_copies && !has_fifo_link)) return {};
+  if (kind.traits.outlasts_by.empty() || (kind.traits.delays_only_copies && !HasFifoLink(plan))) return {};
   const auto parameter = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
   const std::int64_t most = active.values[static_cast<std::size_t>(parameter - kind.parameters.begin())].max;
   if (parameter->form == FaultParameter::Form::kDuration) return Duration{most};

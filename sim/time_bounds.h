@@ -41,6 +41,7 @@ struct LoadSoFar {
 core::Duration SettleNeeded(const Plan& plan);
 // The same at the end of a storm, whose faults may have effects for `aftermath` more.
 facts::TimeToSettle SettleAfter(const Plan& plan, LoadSoFar load, core::Duration aftermath);
+bool HasFifoLink(const Plan& plan);
 // How long a window may hold up a packet, a sync or a restart.
 core::Duration HeldUpBy(const ActiveFault& active, const Plan& plan);
 // How long the effects of a window may outlast it.

@@ -61,6 +61,10 @@ TEST_F(BadNetwork, ALongerLimitCuresNoOutage) {
         << limit;
 }
 
+TEST_F(BadNetwork, OverlappingDelaysOnAFifoLinkGetTheirSumToSettle) {
+  EXPECT_THAT(Said(0, "two-delays", "--seeds 1..20"), Not(HasSubstr("trace-completeness")));
+}
+
 // About 5 % of the requests time out, and 2 % are refused before the first election.
 TEST_F(BadNetwork, LostPacketsAreNoOutage) {
   for (const std::string load : {"workload { clients: 3 } expect { availability: '99%' }",
