@@ -1,5 +1,5 @@
-// Service levels: what the users of a cluster would measure in one run. How late were their spans, and when were their
-// requests not served? All times are true times. docs/reference/figures.md defines each figure.
+// Service levels: the outages and delays of one run, as its users see them. How late were their spans, and when were
+// their requests not served? All times are true times. docs/reference/figures.md defines each figure.
 #pragma once
 
 #include <array>

@@ -1,4 +1,4 @@
-// An outage is what an operator would call one, a scenario can limit the delay of its spans, and a story tells both.
+// Outages by kind of request and by hop, the limits on delays, and the stories of missed limits.
 #include <cstdint>
 #include <string>
 
