@@ -722,7 +722,7 @@ std::string Reading::ScopeWords() const {
 }
 
 std::string Reading::Label() const {
-  const std::string label(figure->label);
+  std::string label(figure->label);
   if (scope.empty()) return label;
   return label.ends_with(" at") ? label + " " + ScopeWords() : label + " (" + ScopeWords() + ")";
 }

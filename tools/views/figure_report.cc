@@ -64,7 +64,7 @@ std::vector<Reading> SubjectsOf(const std::vector<std::vector<Reading>>& columns
 }
 
 std::string ShortLabelOf(const Reading& subject) {
-  const std::string row(subject.figure->grid.row);
+  std::string row(subject.figure->grid.row);
   if (subject.scope.empty()) return row;
   return (subject.figure->scopes == Figure::Scopes::kRegions ? row + ", " : "") + subject.ScopeWords();
 }

@@ -151,7 +151,8 @@ TEST(FoldedTable, FillsTheScreenWithDetailsAndCountsTheOthers) {
 
 TEST(FoldedTable, FitsAnyWidthAndLosesNoCell) {
   Table table;
-  for (int column = 0; column < 9; ++column) table.names.push_back("raft:heartbeat=" + std::string(10 * column, '9'));
+  for (std::size_t column = 0; column < 9; ++column)
+    table.names.push_back("raft:heartbeat=" + std::string(10 * column, '9'));
   for (const std::string part : {"median", "longest"}) {
     TableRow& row = table.rows.emplace_back(TableRow{.label = part, .cells = {}, .heading = "delay", .part = part});
     row.short_label = "of a label that is longer than a narrow terminal is wide";
