@@ -137,7 +137,8 @@ TEST(Readme, ShowsThePictureThatItsCommandDraws) {
   page.insert(page.end(), {"$ cat lost.svg | diff - docs/pictures/lost_span.svg", "```"});
   EXPECT_EQ(MistakesOf(page), "");
   page = Read("README.md");
-  page.insert(page.end(), {"$ cat stale.svg | diff - docs/pictures/stale_lease.svg", "```"});
+  page.insert(page.end(), {"$ cat stale.svg | diff - docs/pictures/stale_lease.svg",
+                           "$ cat region_cut.svg | diff - docs/pictures/region_cut.svg", "```"});
   EXPECT_EQ(MistakesOf(page), "");
 }
 
