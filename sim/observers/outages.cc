@@ -60,6 +60,7 @@ void Outages::Served(std::uint32_t caller, core::TrueTime now) {
   served_at_ = now;
   series_ = {};
   first_failure_.reset();
+  first_direct_failure_.reset();
   if (core::Rarely(!started_at_)) started_at_ = now;
   callers_[caller] = {};
 }
@@ -86,6 +87,8 @@ void Outages::Failed(std::uint32_t caller, core::TrueTime now) {
   NoteEnd(caller, false, now);
   AddToSeries(caller, now);
   first_failure_ = std::min(first_failure_.value_or(state.asked_at), state.asked_at);
+  if (!IsDetour(state))
+    first_direct_failure_ = std::min(first_direct_failure_.value_or(state.asked_at), state.asked_at);
   state = {.pauses = state.pauses, .has_failed = IsProof(caller)};
 }
 
@@ -129,14 +132,14 @@ void Outages::Elected(core::TrueTime now) {
 
 void Outages::ShareOutage(Outage outage) {
   const core::TrueTime until{outage.until};
-  const std::optional<core::TrueTime> since = SuffersSince(until);
+  const std::optional<core::TrueTime> since = SuffersSince(until, false);
   if (since && *since < until) proven_.push_back({std::max(*since, core::TrueTime{outage.from}), until});
 }
 
-std::optional<core::TrueTime> Outages::SuffersSince(core::TrueTime now) const {
-  std::optional<core::TrueTime> since = first_failure_;
+std::optional<core::TrueTime> Outages::SuffersSince(core::TrueTime now, bool with_detours) const {
+  std::optional<core::TrueTime> since = with_detours ? first_failure_ : first_direct_failure_;
   for (const Caller& caller : callers_) {
-    if (caller.is_open && now - caller.asked_at > rule_.threshold)
+    if (caller.is_open && now - caller.asked_at > rule_.threshold && (with_detours || !IsDetour(caller)))
       since = std::min(since.value_or(caller.asked_at), caller.asked_at);
   }
   return since;
@@ -151,7 +154,7 @@ bool Outages::IsSeriesProof() const {
 // nobody asked for long, a fault acted, and the other kind of request was served.
 void Outages::AddToSeries(std::uint32_t caller, core::TrueTime now) {
   const core::TrueTime asked_at = callers_[caller].asked_at;
-  if (!IsProof(caller) || asked_at < served_at_ || (callers_move_on_ && HasMetStoppedNode(caller))) return;
+  if (!IsProof(caller) || asked_at < served_at_ || IsDetour(callers_[caller])) return;
   if (asked_at - series_.ended > rule_.threshold && changed_at_ > series_.last && other_served_at_ > series_.ended) {
     if (IsSeriesProof()) proven_.push_back({series_.first, series_.last});
     series_ = {};
@@ -184,7 +187,7 @@ void Outages::EndGap(std::uint32_t served, core::TrueTime now) {
   constexpr int kLongRest = 6;  // thresholds: more than three attempts with the default timeout take
   const core::Duration rest =
       std::min(now, storm_ends_) - std::min(served_at_, storm_ends_) - (level_.unserved - before);
-  if (has_fault_ && rest > kLongRest * rule_.threshold && SuffersSince(now)) level_.unknown += rest;
+  if (has_fault_ && rest > kLongRest * rule_.threshold && SuffersSince(now, true)) level_.unknown += rest;
 }
 
 void Outages::CountUnion(std::vector<Period> periods) {

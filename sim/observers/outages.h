@@ -73,7 +73,7 @@ class Outages {
   // These two are for a group that has only one kind of its callers' requests. Such attempts may be rare.
   void OtherKindServed(core::TrueTime now) { other_served_at_ = now; }
   // No request of any kind was served in this period. That counts here too, from the first attempt of this kind that
-  // failed or waited long.
+  // failed or waited long, and was not `IsDetour`.
   void ShareOutage(Outage outage);
 
   // The run ends. Call nothing but the const functions afterwards.
@@ -124,7 +124,9 @@ class Outages {
   [[nodiscard]] bool IsStarting(core::TrueTime now) const {
     return !started_at_ && now.time_since_epoch() <= rule_.start;
   }
-  [[nodiscard]] std::optional<core::TrueTime> SuffersSince(core::TrueTime now) const;
+  // The attempt says nothing of the other nodes, which its caller tries next.
+  [[nodiscard]] bool IsDetour(const Caller& caller) const { return callers_move_on_ && caller.met_stopped_node; }
+  [[nodiscard]] std::optional<core::TrueTime> SuffersSince(core::TrueTime now, bool with_detours) const;
   [[nodiscard]] bool IsSeriesProof() const;
   void Excuse(core::TrueTime now);
   void NoteEnd(std::uint32_t caller, bool is_served, core::TrueTime now);
@@ -142,7 +144,8 @@ class Outages {
   core::TrueTime served_at_{}, other_served_at_{};
   core::TrueTime changed_at_{};  // when a fault last acted
   Series series_;
-  std::optional<core::TrueTime> first_failure_;  // its start; since the last answer, also by chance
+  std::optional<core::TrueTime> first_failure_;         // its start; since the last answer, also by chance
+  std::optional<core::TrueTime> first_direct_failure_;  // likewise, without detours
   bool has_fault_ = false, callers_move_on_ = false;
   std::optional<core::TrueTime> disabled_since_;
   core::TrueTime enabled_at_{};

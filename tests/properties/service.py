@@ -224,8 +224,9 @@ class Meter:
         for begin, end in periods:
             known = min((one.ended for one in all_attempts if one.served and one.ended >= end), default=self.end)
             since = max((one.ended for one in attempts if one.served and one.ended < known), default=0)
-            starts = [one.began for one in attempts if since <= one.ended <= known and not one.served
-                      or one.ended >= known and end - one.began > self.threshold]
+            starts = [one.began for one in attempts if not one.met_stopped_node
+                      and (since <= one.ended <= known and not one.served
+                           or one.ended >= known and end - one.began > self.threshold)]
             if starts and min(starts) < end:
                 yield max(begin, min(starts)), end
 

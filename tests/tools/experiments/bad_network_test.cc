@@ -55,10 +55,9 @@ TEST_F(BadNetwork, LongTimersHideNoOutageFromAnyCommand) {
 }
 
 TEST_F(BadNetwork, ALongerLimitCuresNoOutage) {
-  for (const std::string limit : {"5", "50"})
-    EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=" + limit),
-                ContainsRegex("outage .* for (2[5-9]|3[0-2])\\."))
-        << limit;
+  // The leader fails at 105 s. The next one is elected at 138.8 s, or with the longer limit at 134.7 s.
+  EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=5"), ContainsRegex("outage .* for 33\\."));
+  EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=50"), ContainsRegex("outage .* for 29\\."));
 }
 
 TEST_F(BadNetwork, OverlappingDelaysOnAFifoLinkGetTheirSumToSettle) {
