@@ -18,7 +18,8 @@ class ServiceCharter {
     for (const PicturedRun& pictured : picture.runs) {
       if (!pictured.service) continue;
       const RunService& run = runs_.emplace_back(*pictured.service);
-      chart_.end = std::max(chart_.end, run.end);
+      // A backlog that drains after the fault phase needs a margin, to be seen at zero.
+      chart_.end = std::max(chart_.end, run.end > run.storm ? run.end + (run.end / kMarginsInRun) : run.end);
       chart_.columns.push_back(ColumnOf(pictured.name, run));
     }
     for (RunService& run : runs_) {
@@ -61,6 +62,7 @@ class ServiceCharter {
   using Series = ServiceChart::Series;
   using Step = RunService::Step;
   static constexpr std::size_t kMostLanes = RunService::kMostLanes;
+  static constexpr std::int64_t kMarginsInRun = 20;
 
   static ServiceChart::Column ColumnOf(const std::string& name, const RunService& run) {
     ServiceChart::Column column{name};
@@ -90,7 +92,7 @@ class ServiceCharter {
     if (!has_replicas || Any(&RunService::has_later_hops))
       add(sim::SpanStage::kStored, "Delay until stored", "the backend has it");
     if (!has_replicas) return;
-    add(sim::SpanStage::kEverywhere, "Delay until everywhere",
+    add(sim::SpanStage::kEverywhere, "Delay until on all nodes",
         chart_.regions.empty() ? "every healthy node has it" : "every healthy node of every region has it");
   }
 

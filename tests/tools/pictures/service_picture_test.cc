@@ -239,9 +239,9 @@ TEST(ServicePicture, TellsWhatConsensusAndGossipCostWhenARegionIsCutOff) {
   const std::string svg = here.Read("s.svg");
   const std::string at_once = "up to ([0-9]+ ms|[0-9](\\.[0-9])? s)<", late = "up to [3-9][0-9] s<";
   EXPECT_THAT(svg, AllOf(StartsWith("<svg"), ContainsRegex(">raft<.*>gossip<.*partition of region ap, for 40 s")));
-  EXPECT_THAT(
-      svg, ContainsRegex("until acknowledged.*eu: " + at_once + ".*ap: " + late + ".*eu: " + at_once +
-                         ".*ap: " + at_once + ".*until everywhere(.*eu: " + late + ".*ap: " + late + "){2}.*Backlog"));
+  EXPECT_THAT(svg, ContainsRegex("until acknowledged.*eu: " + at_once + ".*ap: " + late + ".*eu: " + at_once +
+                                 ".*ap: " + at_once + ".*until on all nodes(.*eu: " + late + ".*ap: " + late +
+                                 "){2}.*Backlog"));
   EXPECT_THAT(svg, ContainsRegex("Outages.*ap: exports unserved for [34][0-9] s.*>none<"));
 }
 
