@@ -415,7 +415,8 @@ std::vector<ActiveFault> DrawWindows(const Plan& plan, core::Chooser& chooser) {
     for (std::uint32_t ordinal = 0; begin < plan.storm; ++ordinal) {
       const core::Duration length = draw(what.lasts), end = std::min(begin + length, plan.storm);
       const core::Duration until = what.every ? EndBeforeQuiet(begin, end, quiet) : end;
-      if (until > begin || until == end) {
+      const bool is_squeezed = until < begin + length && FaultKinds()[kind]->traits.needs_whole_window;
+      if ((until > begin || until == end) && !is_squeezed) {
         AddWaiting({what.kind, number, ordinal, begin, until, {}, what.params, what.when}, kind, windows).place = place;
         windows.back().wanted = length;
         if (what.when && what.every) windows.back().window.when->since = std::max(begin, what.when->since);

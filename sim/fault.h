@@ -200,6 +200,7 @@ struct FaultTraits {
   bool needs_programs = false;
   bool is_chain = false;            // it opens windows of other kinds, which replace its own (handovers.h)
   bool delays_only_copies = false;  // which hold up other packets only on a FIFO link
+  bool needs_whole_window = false;  // a shorter one would be another fault, so a window that does not fit is left out
 
   [[nodiscard]] bool loses_synced_data() const { return disk == Disk::kLies || disk == Disk::kDamaged; }
 };

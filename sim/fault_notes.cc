@@ -52,6 +52,8 @@ void NoteFault(const Plan& plan, std::size_t place, const WindowCounts& counts, 
     return "the fault phase ended at " + core::FormatDuration(plan.storm) + " (run.duration)";
   };
   if (counts.begun == 0) {
+    if (engine.settling() && FaultKinds()[FindFaultKind(fault.kind)]->traits.needs_whole_window)
+      return note("lasts", "was left out, since it could not end before " + storm_end());
     if (engine.settling()) note(fault.when ? "when" : fault.at ? "at" : "every", "never began before " + storm_end());
     return;
   }

@@ -24,6 +24,7 @@
 #include "scenarios/format/transport.h"
 #include "scenarios/format/variants.h"
 #include "scenarios/program_name.h"
+#include "sim/fault.h"
 #include "sim/programs/plan.h"
 #include "sim/service_levels.h"
 
@@ -540,6 +541,8 @@ void Resolver::ReadExpect(const faultline::scenarios::Expect& from, sim::Plan& t
     Problem("expect.delay_until",
             "want \"acknowledged\", \"stored\" or \"everywhere\", got \"" + to.delay_until + "\"");
   }
+  if (!to.max_delay && !(from.delay_until().empty() && from.delay_share().empty()))
+    Problem("expect.max_delay", "want a limit, since delay_until and delay_share only say how it applies");
   if (to.delay_share.parts_per_billion == 0) Problem("expect.delay_share", "want more than 0%");
   const auto check = [&](const std::string& field, const auto& gaps) {
     if (gaps.size() > kMostNames) return Problem(field, "want at most 100 gaps");
@@ -581,21 +584,23 @@ std::vector<std::string> BuiltInScenarios() {
   return names;
 }
 
-// A fault that begins after the default fault phase lengthens it, to the end of the last window with an `at`. The
-// length becomes a field, so that swarms, seed files and the shrinker see it.
+// A fault that begins after the default fault phase lengthens it, to the end of the last window with an `at`. So does
+// one that needs its whole window. The length becomes a field, so that swarms, seed files and the shrinker see it.
 void MakeRoomForLateFaults(Scenario& scenario) {
   if (!scenario.run().duration().empty()) return;
-  Duration last_begin{}, last_end{};
+  Duration needed{}, last_end{};
   for (const faultline::scenarios::Fault& fault : scenario.faults()) {
     const absl::StatusOr<Duration> at = core::ParseDuration(fault.at());
     if (!at.ok()) continue;
     const Duration begin = std::min(*at, FieldReader::kLongest);
     const Duration lasts =
         ParseLatency(fault.lasts().empty() ? kDefaultLength : fault.lasts()).value_or(sim::Latency{}).Longest();
-    last_begin = std::max(last_begin, begin);
-    last_end = std::max(last_end, begin + std::min(lasts, FieldReader::kLongest));
+    const Duration end = begin + std::min(lasts, FieldReader::kLongest);
+    const int kind = sim::FindFaultKind(fault.kind());
+    needed = std::max(needed, kind >= 0 && sim::FaultKinds()[kind]->traits.needs_whole_window ? end : begin);
+    last_end = std::max(last_end, end);
   }
-  if (last_begin > kDefaultStorm)
+  if (needed > kDefaultStorm)
     scenario.mutable_run()->set_duration(core::FormatDuration(std::min(last_end, FieldReader::kLongest)));
 }
 

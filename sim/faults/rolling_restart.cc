@@ -95,6 +95,6 @@ const FaultKind rolling_restart{
     .end = End,
     .tick = Tick,
     .beyond = "a swarm draws shutdowns one by one",
-    .traits = {.stop = FaultTraits::Stop::kShutdown, .stops_in_window = true}};
+    .traits = {.stop = FaultTraits::Stop::kShutdown, .stops_in_window = true, .needs_whole_window = true}};
 
 }  // namespace sim::faults::of_rolling_restart

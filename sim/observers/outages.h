@@ -42,7 +42,7 @@ class Outages {
 
   // The callers try another node after a failure, and Disabled is told when none is left. An attempt that met a stopped
   // or unreachable node then says nothing of the others.
-  void LetCallersMoveOn() { callers_move_on_ = true; }
+  void LetCallersMoveOn(bool may = true) { callers_move_on_ = may; }
 
   // For an application, which tells of its attempts through facts.
   void Update(std::uint32_t caller, const CallerUpdate& update, core::TrueTime now);
@@ -61,6 +61,9 @@ class Outages {
   // A link has lost a packet by chance, and no fault had a part in that.
   void LostPacket(std::uint32_t from, std::uint32_t to, core::TrueTime now) { lost_at_[from] = lost_at_[to] = now; }
   void MetStoppedNode(std::uint32_t caller) { callers_[caller].met_stopped_node = true; }
+  // Faults doom the caller's open attempt, as they do all of its region. That says nothing of the other callers.
+  void Discount(std::uint32_t caller) { callers_[caller].is_discounted = callers_[caller].is_open; }
+  [[nodiscard]] bool is_disabled() const { return disabled_since_.has_value(); }
   [[nodiscard]] bool HasMetStoppedNode(std::uint32_t caller) const { return callers_[caller].met_stopped_node; }
   // Until the first fault or answer, the cluster is still starting.
   void FaultBegan(core::TrueTime now);
@@ -99,6 +102,7 @@ class Outages {
     bool pauses = false;            // it backs off
     bool has_failed = false;        // in its previous attempt
     bool met_stopped_node = false;  // or one that it cannot reach
+    bool is_discounted = false;
   };
   // The attempts that began since the last answer, and failed.
   struct Series {
@@ -124,8 +128,10 @@ class Outages {
   [[nodiscard]] bool IsStarting(core::TrueTime now) const {
     return !started_at_ && now.time_since_epoch() <= rule_.start;
   }
-  // The attempt says nothing of the other nodes, which its caller tries next.
-  [[nodiscard]] bool IsDetour(const Caller& caller) const { return callers_move_on_ && caller.met_stopped_node; }
+  // The attempt says nothing of the other nodes, which its caller tries next or which other callers use.
+  [[nodiscard]] bool IsDetour(const Caller& caller) const {
+    return caller.is_discounted || (callers_move_on_ && caller.met_stopped_node);
+  }
   [[nodiscard]] std::optional<core::TrueTime> SuffersSince(core::TrueTime now, bool with_detours) const;
   [[nodiscard]] bool IsSeriesProof() const;
   void Excuse(core::TrueTime now);

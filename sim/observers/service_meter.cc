@@ -3,9 +3,9 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
-#include <functional>
 #include <memory>
 #include <optional>
+#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -111,7 +111,8 @@ struct ServiceMeter::State {
   std::vector<Group> groups;           // all callers of the first hop, and then those of each region
   std::vector<std::uint32_t> regions;  // by endpoint
   std::vector<RequestKind> kinds;      // by endpoint, of its latest request
-  std::vector<Outages> later_hops;     // of Plan::hops, from the second on
+  // Of Plan::hops, from the second on: all senders, and then those of each region. Each has all callers of its hop.
+  std::vector<std::vector<Outages>> later_hops;
   std::vector<std::vector<service_meter::Connection>> connections;  // by endpoint
   Reach reach;
 
@@ -131,7 +132,13 @@ struct ServiceMeter::State {
   template <class F>
   void ForEach(F f) {
     for (Group& group : groups) std::ranges::for_each(group.by_kind(), f);
-    std::ranges::for_each(later_hops, f);
+    for (std::vector<Outages>& hop : later_hops) std::ranges::for_each(hop, f);
+  }
+  template <class F>
+  void ForEachGroupOf(std::uint32_t collector, const service_meter::Connection& connection, F f) {
+    std::vector<Outages>& hop = later_hops[connection.hop];
+    f(hop.front());
+    if (hop.size() > 1) f(hop[1 + regions[collector]]);
   }
 
   void TellAttempts(Outages& outages, const HopPlan& hop) {
@@ -147,7 +154,8 @@ struct ServiceMeter::State {
     std::vector<service_meter::Connection>& own = connections[collector];
     const auto free = std::ranges::find_if(own, [hop](const auto& one) { return one.hop == hop && !one.request; });
     if (free != own.end()) return *free;
-    own.push_back({hop, later_hops[hop].AddCaller(collector)});
+    own.push_back({hop});
+    for (Outages& group : later_hops[hop]) own.back().caller = group.AddCaller(collector);
     return own.back();
   }
   service_meter::Connection* ConnectionOf(std::uint32_t collector, std::uint64_t request) {
@@ -155,11 +163,22 @@ struct ServiceMeter::State {
     return found == connections[collector].end() ? nullptr : &*found;
   }
   void Close(service_meter::Connection& connection) {
-    later_hops[connection.hop].Left(connection.caller);
+    for (Outages& group : later_hops[connection.hop]) group.Left(connection.caller);
     connection.request.reset();
   }
 
+  // An application may keep to one node of its tier. If every node has such applications, and one node still takes
+  // connections, then an attempt at a stopped node says nothing of the hop.
+  [[nodiscard]] bool HasOpenTier(std::optional<std::uint32_t> region, const Physics& physics) const {
+    if (first_hop.senders.front().nodes < first_hop.nodes) return false;
+    return std::ranges::any_of(std::views::iota(first_hop.first, first_hop.first + first_hop.nodes), [&](auto node) {
+      const bool is_used = !region || !first_hop.is_regional || regions[node] == *region;
+      return is_used && physics.processes[node].up() && physics.processes[node].drains == 0;
+    });
+  }
+
   void LookAtGroup(Group& group, std::optional<std::uint32_t> region, const Physics& physics) {
+    if (!plan->tiers.empty()) group[RequestKind::kAny].LetCallersMoveOn(HasOpenTier(region, physics));
     const bool can_write = reach.CanServe(physics, first_hop, first_hop.quorum, region);
     const core::NeededNodes for_reads = plan->needs.read_quorum;
     const bool is_alike = !group.has_kinds() || for_reads == first_hop.quorum;
@@ -197,25 +216,30 @@ void ServiceMeter::Watch(const Plan& plan, const Physics& physics) {
   const std::size_t regions = plan.regions.size() > 1 ? plan.regions.size() : 0;
   state.groups.assign(1 + regions, {state.rule, state.endpoints, plan.workload.clients > 0});
   if (!plan.programs && !plan.workload.sticky && plan.tiers.empty())
-    state.ForEach(std::mem_fn(&Outages::LetCallersMoveOn));
+    state.ForEach([](Outages& outages) { outages.LetCallersMoveOn(); });
   for (std::uint32_t endpoint = 0; endpoint < state.endpoints; ++endpoint)
     state.regions[endpoint] = physics.network.region(endpoint);
   OutageRule of_collectors = state.rule;
   for (const FarLink& link : plan.far_links)
     of_collectors.threshold = std::max(of_collectors.threshold, state.rule.threshold + (2 * link.delay));
-  if (plan.hops.size() > 1) state.later_hops.assign(plan.hops.size() - 1, {of_collectors, state.endpoints});
+  if (plan.hops.size() > 1)
+    state.later_hops.assign(plan.hops.size() - 1, std::vector(1 + regions, Outages(of_collectors, state.endpoints)));
 }
 
 void ServiceMeter::SetObserver(ServiceObserver& observer) {
   State& state = *state_;
   state.observer = &observer;
   state.groups.front()[RequestKind::kAny].KeepAttempts();
-  for (Outages& hop : state.later_hops) hop.KeepAttempts();
+  for (std::vector<Outages>& hop : state.later_hops) hop.front().KeepAttempts();
 }
 
 void ServiceMeter::Update(std::uint32_t application, const CallerUpdate& update, core::TrueTime now) {
-  state_->ForEachGroupOf(application,
-                         [&](State::Group& group) { group[RequestKind::kAny].Update(application, update, now); });
+  State& state = *state_;
+  state.ForEachGroupOf(application,
+                       [&](State::Group& group) { group[RequestKind::kAny].Update(application, update, now); });
+  // The other regions may back off for long, and these failures would fill their silence.
+  if (state.groups.size() > 1 && state.groups[1 + state.regions[application]][RequestKind::kAny].is_disabled())
+    state.groups.front()[RequestKind::kAny].Discount(application);
 }
 
 void ServiceMeter::Learn(std::uint32_t collector, const facts::QueueChanged& f, core::TrueTime now) {
@@ -230,24 +254,29 @@ void ServiceMeter::Learn(std::uint32_t collector, const facts::QueueChanged& f, 
   service_meter::Connection& connection = state.FreeConnection(collector, *hop);
   connection.request = f.request;
   connection.asked_at = now;
-  state.later_hops[*hop].Asked(connection.caller, now);
+  state.ForEachGroupOf(collector, connection, [&](Outages& outages) { outages.Asked(connection.caller, now); });
+  std::vector<Outages>& groups = state.later_hops[*hop];
+  if (groups.size() > 1 && groups[1 + state.regions[collector]].is_disabled())
+    groups.front().Discount(connection.caller);
 }
 
-// An attempt fails at once if its request is too large, or while gRPC backs off from a receiver that may be up again.
+// While gRPC backs off from a receiver that may be up again, an attempt fails at once and is retried.
 void ServiceMeter::Learn(std::uint32_t collector, const facts::AttemptEnded& f, core::TrueTime now) {
   State& state = *state_;
   service_meter::Connection* const connection = state.ConnectionOf(collector, f.request);
   if (connection == nullptr) return;
-  Outages& outages = state.later_hops[connection->hop];
-  if (f.outcome == facts::ExportOutcome::kSuccess || f.outcome == facts::ExportOutcome::kPartialSuccess) {
-    outages.Served(connection->caller, now);
-  } else if (now == connection->asked_at) {
-    outages.FailedAtHome(connection->caller, now);
-  } else {
-    outages.Failed(connection->caller, now);
-  }
+  state.ForEachGroupOf(collector, *connection, [&](Outages& outages) {
+    if (f.outcome == facts::ExportOutcome::kSuccess || f.outcome == facts::ExportOutcome::kPartialSuccess) {
+      outages.Served(connection->caller, now);
+    } else if (now == connection->asked_at && f.outcome != facts::ExportOutcome::kPermanentError) {
+      outages.FailedAtHome(connection->caller, now);
+    } else {
+      outages.Failed(connection->caller, now);
+    }
+  });
   state.Close(*connection);
-  if (state.observer != nullptr) state.TellAttempts(outages, state.plan->hops[1 + connection->hop]);
+  if (state.observer != nullptr)
+    state.TellAttempts(state.later_hops[connection->hop].front(), state.plan->hops[1 + connection->hop]);
 }
 
 // The cluster's members are the first nodes.
@@ -259,7 +288,8 @@ void ServiceMeter::Learn(std::uint32_t /*member*/, const facts::LeaderElected& /
     }
   }
   for (std::size_t later = 0; later < state.later_hops.size(); ++later) {
-    if (state.plan->hops[1 + later].first == 0) state.later_hops[later].Elected(now);
+    if (state.plan->hops[1 + later].first != 0) continue;
+    for (Outages& group : state.later_hops[later]) group.Elected(now);
   }
 }
 
@@ -306,7 +336,8 @@ void ServiceMeter::WaitsAtPausedNode(std::uint32_t endpoint) {
   State& state = *state_;
   state.ForEachKindOf(endpoint, [endpoint](Outages& outages) { outages.MetStoppedNode(endpoint); });
   for (const service_meter::Connection& connection : state.connections[endpoint]) {
-    if (connection.request) state.later_hops[connection.hop].MetStoppedNode(connection.caller);
+    if (connection.request)
+      state.ForEachGroupOf(endpoint, connection, [&](Outages& outages) { outages.MetStoppedNode(connection.caller); });
   }
 }
 
@@ -323,7 +354,10 @@ void ServiceMeter::LookAtFaults(const Physics& physics) {
     state.LookAtGroup(state.groups[1 + region], region, physics);
   for (std::size_t later = 0; later < state.later_hops.size(); ++later) {
     const HopPlan& hop = state.plan->hops[1 + later];
-    state.later_hops[later].Disabled(!state.reach.CanServe(physics, hop, hop.quorum, std::nullopt), physics.now);
+    std::vector<Outages>& groups = state.later_hops[later];
+    groups.front().Disabled(!state.reach.CanServe(physics, hop, hop.quorum, std::nullopt), physics.now);
+    for (std::uint32_t region = 0; region + 1 < groups.size(); ++region)
+      groups[1 + region].Disabled(!state.reach.CanServe(physics, hop, hop.quorum, region), physics.now);
   }
 }
 
@@ -354,10 +388,15 @@ void ServiceMeter::Measure(core::TrueTime now, ServiceLevels& levels, ServiceRep
     level.is_first = true;
   }
   for (std::size_t later = 0; later < state.later_hops.size(); ++later) {
-    Outages outages = state.later_hops[later];
-    if (!outages.has_callers()) continue;
-    outages.End(now);
-    levels.services.emplace_back(outages.level()).hop = state.plan->hops[1 + later].name;
+    for (std::size_t group = 0; group < state.later_hops[later].size(); ++group) {
+      Outages outages = state.later_hops[later][group];
+      if (!outages.has_callers()) continue;
+      outages.End(now);
+      ServiceLevel& level = levels.services.emplace_back(outages.level());
+      level.hop = state.plan->hops[1 + later].name;
+      if (group > 0) level.region = state.plan->regions[group - 1].name;
+      if (level.answered == 0 && level.failed > 0) service_meter::CountAllAsOutage(now, level);
+    }
   }
 
   const ServiceLevel& worst = *levels.WorstOfFirstHop();

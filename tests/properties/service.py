@@ -292,7 +292,7 @@ def with_a_later_hop(draw):
             + draw_faults(draw, cluster, ("crash", "partition", "shutdown"), ("any", "majority", "all")))
 
     def check(report, lines):
-        level, = (level for level in report["services"] if level["hop"] == "backend")
+        level, = (level for level in report["services"] if level["hop"] == "backend" and "region" not in level)
         outages = meter_of(report, lines).outages(exports_in(lines), disabled_periods(lines, cluster, ("",), ("any",)))
         expect_outages(level, outages)
         return Counter(of_a_later_hop=len(outages)) + check_delays(report, lines, cluster, range(cluster.nodes))

@@ -68,7 +68,7 @@ std::vector<facts::HopMeasured> LaterHopsOf(const sim::Plan& plan, const sim::Se
   CHECK(plan.downstream_availability.has_value());
   std::vector<facts::HopMeasured> hops;
   for (const sim::ServiceLevel& level : levels.services) {
-    if (level.is_first) continue;
+    if (level.is_first || !level.region.empty()) continue;
     hops.push_back({level.hop, level.answered, plan.downstream_availability->parts_per_billion,
                     level.available_per_billion(), UnknownPerBillion(level), level.Longest().from,
                     level.Longest().length()});

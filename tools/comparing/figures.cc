@@ -448,7 +448,7 @@ constexpr Figure kFigures[] = {
      [](Of of) { return If(of.summary.spans.early_children > 0, of.summary.spans.most_early); }, "spans.most_early_ns"},
     {"spans_emitted", "spans emitted", kCount, kNeither, kSymptom, kRow,
      [](Of of) { return OfSpans(of, of.summary.spans.spans); }, "spans.emitted"},
-    {"spans_acknowledged", "spans acknowledged", kCount, kLower, kSymptom, kDetail,
+    {"spans_acknowledged", "spans acknowledged by the backend", kCount, kLower, kSymptom, kDetail,
      [](Of of) { return OfSpans(of, of.levels.acknowledged_spans); }, "spans.acknowledged"},
     {"spans_stored", "spans stored on all nodes", kCount, kLower, kSymptom, kDetail,
      [](Of of) { return OfSpans(of, of.levels.stored_spans); }, "spans.stored"},

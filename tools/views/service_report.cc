@@ -107,7 +107,7 @@ class ServiceWords {
 
   void AddRegions(LabelledLines& lines) const {
     for (const ServiceTotal& region : levels_.services) {
-      if (region.region.empty() || region.kind != RequestKind::kAny) continue;
+      if (!region.is_first || region.region.empty() || region.kind != RequestKind::kAny) continue;
       const std::vector<const ServiceTotal*> kinds = KindsWorseThan(region);
       const ServiceTotal& worst = kinds.empty() ? region : *kinds.front();
       if (!IsClearlyWorse(worst, *levels_.first_hop)) continue;
@@ -119,11 +119,18 @@ class ServiceWords {
   void AddLaterHops(LabelledLines& lines) const {
     std::string label = "downstream";
     bool has_outage = false;
+    const ServiceTotal* whole = nullptr;  // it precedes its regions
     for (const ServiceTotal& hop : levels_.services) {
       if (hop.is_first) continue;
-      has_outage |= HasOutage(hop);
+      if (hop.region.empty()) {
+        whole = &hop;
+        has_outage |= HasOutage(hop);
+      } else if (whole == nullptr || !IsClearlyWorse(hop, *whole)) {
+        continue;
+      }
+      const std::string senders = hop.region.empty() ? "" : " from " + hop.region;
       lines.emplace_back(std::exchange(label, ""),
-                         absl::StrCat(scenarios::Printable(hop.hop), ": available ", ShareText(hop), ", ",
+                         absl::StrCat(scenarios::Printable(hop.hop + senders), ": available ", ShareText(hop), ", ",
                                       HasOutage(hop) ? Sentence(hop) : "no outage"));
     }
     if (!has_outage) return;

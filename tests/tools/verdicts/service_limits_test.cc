@@ -40,6 +40,32 @@ TEST_F(ServiceLimits, AReadDoesNotEndAnOutageOfWrites) {
   EXPECT_NEAR(LongestOutage("no-writes", raft), 20 * kSecond, kSecond / 2);
 }
 
+TEST_F(ServiceLimits, ExportsThatAreTooLargeAreAnOutageOfTheirHop) {
+  EXPECT_THAT(Said(1, "large-batches"), HasSubstr("VIOLATED  downstream-availability"));
+}
+
+TEST_F(ServiceLimits, OneRegionDoesNotHideAnotherAtALaterHop) {
+  EXPECT_THAT(Said(0, "regional-gateway"),
+              AllOf(HasSubstr("gateway: available 100.0 %"), HasSubstr("gateway from ap: available 40.0 %"),
+                    Not(HasSubstr("from eu"))));
+}
+
+// The leader is in ap, and eu has a new one after 0.4 s. Its applications back off for 3 s, while those in ap fail.
+TEST_F(ServiceLimits, FailuresInARegionThatIsCutOffAreNoOutageOfAll) {
+  const std::string json = Exits(0, "run region_cut --seed 2 --protocol zab --format json");
+  EXPECT_EQ(harness::NumbersOf(json, "longest_outage_ns").at(0), 0);
+}
+
+TEST_F(ServiceLimits, ATierServesWhileOneOfItsNodesDoes) {
+  EXPECT_THAT(Said(0, "gateway-rollout", "--seeds 1..10"), Not(HasSubstr("no export was accepted")));
+  EXPECT_THAT(Said(0, "gateway-rollout", "--set gateway.nodes=1"), ContainsRegex("no export was accepted for (9|10)"));
+}
+
+TEST_F(ServiceLimits, ARolloutIsNeverSqueezed) {
+  EXPECT_THAT(Said(0, "gateway-rollout"), AllOf(HasSubstr("1 rolling_restart"), Not(HasSubstr("cut short"))));
+  EXPECT_THAT(Said(2, "gateway-rollout", "--set run.duration=30s"), HasSubstr("rolling_restart was left out"));
+}
+
 TEST_F(ServiceLimits, ClientsThatOnlyReadNeedNoQuorumOfWriters) {
   EXPECT_EQ(LongestOutage("no-writes", "--set workload.reads=100%"), 0);
 }
@@ -116,6 +142,7 @@ TEST_F(ServiceLimits, ALimitThatCannotApplyIsAnError) {
   EXPECT_THAT(Said(3, "no-writes", "--set expect.max_delay=1s"), HasSubstr("needs a `traces` block"));
   EXPECT_THAT(Said(3, "no-exports", "--set expect.downstream_availability=9%"), HasSubstr("only one hop"));
   EXPECT_THAT(Said(3, "no-exports", "--set expect.delay_until=sent"), HasSubstr("\"everywhere\""));
+  EXPECT_THAT(Said(3, "no-exports", "--set expect.delay_share=99%"), HasSubstr("expect.max_delay: want a limit"));
   EXPECT_THAT(Said(3, "no-exports", "--set expect.delay_share=0%"), HasSubstr("more than 0%"));
 }
 
