@@ -200,6 +200,8 @@ absl::Status Set(std::string_view assignment, Message& message, Locations& locat
     scenario->mutable_expect()->clear_max_partial_traces();
     scenario->mutable_expect()->clear_max_duplicated();
     scenario->mutable_expect()->clear_max_delay();
+    scenario->mutable_expect()->clear_delay_until();
+    scenario->mutable_expect()->clear_delay_share();
     scenario->mutable_expect()->clear_downstream_availability();
   }
   locations.where[path] = option;

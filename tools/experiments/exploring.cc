@@ -78,6 +78,8 @@ class Limits {
     if (!typed.max_delay().empty()) Note("expect.max_delay");
     if (!typed.downstream_availability().empty()) Note("expect.downstream_availability");
     expect().clear_max_delay();
+    expect().clear_delay_until();
+    expect().clear_delay_share();
     expect().clear_downstream_availability();
     expect().clear_max_duplicated();
     expect().clear_max_partial_traces();

@@ -279,8 +279,7 @@ TEST_F(FiguresOfCommands, AReadDoesNotHideAnOutageOfWrites) {
   for (const std::string& command :
        {"compare " + file + " --protocols gossip", "sweep " + file + " --vary workload.clients=20,21"}) {
     EXPECT_THAT(Exits(0, command), ContainsRegex("\n  writes +3[0-9].[0-9] % +(19|2[01]).[0-9] s")) << command;
-    EXPECT_THAT(NumbersOf(Json(0, command), "longest_outage_ns.reads"),
-                AllOf(Not(testing::IsEmpty()), Each(0)));
+    EXPECT_THAT(NumbersOf(Json(0, command), "longest_outage_ns.reads"), AllOf(Not(testing::IsEmpty()), Each(0)));
   }
 }
 

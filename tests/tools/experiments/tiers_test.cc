@@ -87,7 +87,8 @@ TEST(Tiers, AScenarioMayExpectLateSpans) {
 }
 
 TEST(Tiers, AMarginFindsTheShortestSafeWait) {
-  const std::string out = Faultline("run skewed_traces --margin collector.assemble.quiet=1s..5s --downward --verbose").out;
+  const std::string out =
+      Faultline("run skewed_traces --margin collector.assemble.quiet=1s..5s --downward --verbose").out;
   // The slowest spans take 3 s.
   EXPECT_THAT(
       out,
