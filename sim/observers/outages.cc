@@ -106,6 +106,10 @@ void Outages::NoteEnd(std::uint32_t caller, bool is_served, core::TrueTime now) 
 
 void Outages::FaultBegan(core::TrueTime now) {
   has_fault_ = true;
+  EndStart(now);
+}
+
+void Outages::EndStart(core::TrueTime now) {
   if (started_at_) return;
   started_at_ = now;
   served_at_ = now;

@@ -67,6 +67,8 @@ class Outages {
   [[nodiscard]] bool HasMetStoppedNode(std::uint32_t caller) const { return callers_[caller].met_stopped_node; }
   // Until the first fault or answer, the cluster is still starting.
   void FaultBegan(core::TrueTime now);
+  // From now on, the start explains no failure.
+  void EndStart(core::TrueTime now);
   // Whether too few nodes run and reach each other, or none of them reaches a caller. Call it whenever a fault acts.
   void Disabled(bool is_disabled, core::TrueTime now);
   // The receivers have a new leader.

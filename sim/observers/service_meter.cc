@@ -271,6 +271,9 @@ void ServiceMeter::Learn(std::uint32_t collector, const facts::AttemptEnded& f, 
     } else if (now == connection->asked_at && f.outcome != facts::ExportOutcome::kPermanentError) {
       outages.FailedAtHome(connection->caller, now);
     } else {
+      if (f.outcome == facts::ExportOutcome::kPermanentError ||
+          connection->asked_at.time_since_epoch() > state.rule.start)
+        outages.EndStart(connection->asked_at);
       outages.Failed(connection->caller, now);
     }
   });
