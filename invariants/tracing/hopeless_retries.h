@@ -26,8 +26,8 @@ struct HopelessRetries {
   [[nodiscard]] Ruling Excuse(Ruling waiting, const std::string& problem) const {
     if (collector == facts::kNobody || !waiting.broken()) return waiting;
     const char* const why = is_too_large ? "is larger than its queue_size" : "its exporters can never take";
-    return Ruling::Undecided(problem +
-                             core::Texts(", perhaps because ", collector, " keeps getting a request that ", why));
+    return Ruling::Undecided(problem + core::Texts(", perhaps because ", collector, " keeps getting a request that ",
+                                                   why, "; see sending_queue in traces.tiers"));
   }
 };
 
