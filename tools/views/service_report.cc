@@ -117,6 +117,22 @@ class ServiceWords {
   }
 
   void AddLaterHops(LabelledLines& lines) const {
+    std::vector<std::string> names;
+    bool is_flawless = true;
+    for (const ServiceTotal& hop : levels_.services) {
+      if (hop.is_first) continue;
+      is_flawless &= !HasOutage(hop) && hop.unknown_microseconds == 0;
+      if (hop.region.empty()) names.push_back(scenarios::Printable(hop.hop));
+    }
+    if (names.empty()) return;
+    if (is_flawless) {
+      lines.emplace_back("downstream", absl::StrJoin(names, ", ") + ": available 100.0 %, no outage");
+    } else {
+      AddEachLaterHop(lines);
+    }
+  }
+
+  void AddEachLaterHop(LabelledLines& lines) const {
     std::string label = "downstream";
     bool has_outage = false;
     const ServiceTotal* whole = nullptr;  // it precedes its regions
@@ -218,8 +234,10 @@ std::string DelayLimitText(const sim::Plan& plan, const sim::SpanDelays& delays)
 void AddDelays(const sim::Plan& plan, const Summary& summary, const std::vector<Reading>& readings,
                LabelledLines& lines) {
   std::vector<std::string> stages;
-  for (const std::vector<Reading>& triple : TriplesOf(readings, "delay_"))
+  for (const std::vector<Reading>& triple : TriplesOf(readings, "delay_")) {
+    if (triple.front().is_pending && !plan.max_delay) return;  // the run ended before most spans could arrive
     stages.push_back(std::string(triple.front().figure->grid.row) + " " + TripleText(triple));
+  }
   if (stages.empty()) return;
   const sim::SpanDelays::Region* worst = WorstRegion(*summary.levels.delays);
   lines.emplace_back("delay", absl::StrCat(kTripleKey, ": ", absl::StrJoin(stages, ", "),

@@ -27,7 +27,8 @@ using Rows = std::vector<const TableRow*>;
 
 struct Layout {
   bool joins_parts = true;
-  std::string_view breaks{};  // the names of columns are broken at these characters
+  std::string_view breaks{};   // the names of columns are broken at these characters
+  bool shares_prefix = false;  // the common beginning of the names stands once, among the labels
 };
 
 struct Line {
@@ -68,6 +69,18 @@ std::vector<std::string> PiecesOf(std::string_view name, std::size_t wanted, std
   return pieces;
 }
 
+// "raft:reads=" for "raft:reads=index" and "raft:reads=lease". No name becomes empty.
+std::string SharedPrefix(const std::vector<std::string>& names) {
+  std::string prefix = names.front();
+  const auto is_shared = [&](const std::string& name) {
+    return name.size() > prefix.size() && name.starts_with(prefix);
+  };
+  while (!prefix.empty() &&
+         !((prefix.ends_with(':') || prefix.ends_with('=')) && std::ranges::all_of(names, is_shared)))
+    prefix.pop_back();
+  return prefix;
+}
+
 // "delay of spans (median) until", whose last word leads to the rows.
 std::string HeadingOf(std::string heading, const std::string& part) {
   if (part.empty()) return heading;
@@ -85,7 +98,7 @@ class Sheet {
       AddSection({first, end}, layout.joins_parts);
       first = end;
     }
-    AddNames(table.names, layout.breaks);
+    AddNames(table.names, layout);
   }
 
   [[nodiscard]] bool Fits() const { return EndOfBlock(0) == columns_; }
@@ -141,12 +154,14 @@ class Sheet {
     }
   }
 
-  void AddNames(const std::vector<std::string>& names, std::string_view breaks) {
+  void AddNames(const std::vector<std::string>& names, Layout layout) {
     constexpr std::size_t kLeastPiece = 9;
-    std::vector<Line> lines;
+    const std::string prefix = layout.shares_prefix ? SharedPrefix(names) : "";
+    std::vector<Line> lines{{prefix, std::vector<TableCell>(columns_)}};
     for (std::size_t column = 0; column < columns_; ++column) {
       const std::vector<std::string> pieces =
-          PiecesOf(names[column], std::max(WidthOf(column), kLeastPiece), options_.width / 2, breaks);
+          PiecesOf(names[column].substr(prefix.size()), std::max(WidthOf(column), kLeastPiece), options_.width / 2,
+                   layout.breaks);
       lines.resize(std::max(lines.size(), pieces.size()), {"", std::vector<TableCell>(columns_)});
       for (std::size_t i = 0; i < pieces.size(); ++i) lines[i].cells[column].text = pieces[i];
     }
@@ -220,7 +235,8 @@ class Sheet {
 
 std::string SheetText(const Table& table, const Rows& rows, const TableOptions& options) {
   if (rows.empty()) return "";
-  for (const Layout layout : {Layout{true, ""}, {true, ":"}, {false, ""}, {false, ":"}, {false, ":=_,"}}) {
+  for (const Layout layout :
+       {Layout{true, ""}, {true, ":"}, {false, ""}, {false, ":"}, {false, ":", true}, {false, ":=_,", true}}) {
     if (const Sheet sheet(table, rows, layout, options); sheet.Fits()) return sheet.Text();
   }
   return Sheet(table, rows, {false, ":"}, options).Text();

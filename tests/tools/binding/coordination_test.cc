@@ -113,8 +113,8 @@ TEST(Coordination, ABlockedTransactionIsReportedWithItsDuration) {
 TEST(Coordination, CompareShowsALocalDecisionBesideTheReplicatedOnes) {
   const harness::Result result = Faultline("compare transfers --set run.duration=8s --verbose");
   EXPECT_EQ(result.code, 0) << result.out;
-  for (const char* word : {"decision=raft", "decision=local", "decision=multi_paxos", "decision=zab", "atomicity",
-                           "locks held", "messages per commit"})
+  EXPECT_THAT(result.out, ContainsRegex("two_phase_commit:decision=( +(raft|local|multi_paxos|zab)){4}\n"));
+  for (const char* word : {"raft", "local", "multi_paxos", "zab", "atomicity", "locks held", "messages per commit"})
     EXPECT_THAT(result.out, HasSubstr(word));
   const std::string json = Faultline("compare transfers --seeds 1..3 --format json").out;
   EXPECT_GT(Number(json.substr(json.find("decision=local")), "longest_blocked_ns"),
