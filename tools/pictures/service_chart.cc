@@ -18,6 +18,7 @@ class ServiceCharter {
     for (const PicturedRun& pictured : picture.runs) {
       if (!pictured.service) continue;
       const RunService& run = runs_.emplace_back(*pictured.service);
+      last_activity_ = std::max(last_activity_, run.end);
       // A backlog that drains after the fault phase needs a margin, to be seen at zero.
       chart_.end = std::max(chart_.end, run.end > run.storm ? run.end + (run.end / kMarginsInRun) : run.end);
       chart_.columns.push_back(ColumnOf(pictured.name, run));
@@ -266,9 +267,9 @@ class ServiceCharter {
     if (has_never_)
       chart_.notes.emplace_back(
           "A dot at the top marks a step with failures or losses. With a column, they are its majority.");
-    if (chart_.end < runs_.front().end)
-      chart_.notes.push_back("The figures count everything up to the last activity, at " +
-                             ChartTime(runs_.front().end) + ".");
+    if (chart_.end < last_activity_)
+      chart_.notes.push_back("The figures count everything up to the last activity, at " + ChartTime(last_activity_) +
+                             ".");
   }
 
   [[nodiscard]] std::string Attempts() const { return Any(&RunService::has_spans) ? "exports" : "requests"; }
@@ -308,6 +309,7 @@ class ServiceCharter {
 
   std::vector<RunService> runs_;
   ServiceChart chart_;
+  core::Duration last_activity_{};
   bool has_never_ = false;
 };
 

@@ -39,6 +39,7 @@ collector::tiers::Topology TwoSamplers() {
   collector::tiers::Topology topology;
   collector::tiers::Tier& tier = topology.tiers.emplace_back();
   tier.nodes = {1, 2};
+  tier.destinations = kBackend;
   tier.tail_sampling.emplace();
   return topology;
 }
