@@ -61,8 +61,9 @@ class Outages {
   // A link has lost a packet by chance, and no fault had a part in that.
   void LostPacket(std::uint32_t from, std::uint32_t to, core::TrueTime now) { lost_at_[from] = lost_at_[to] = now; }
   void MetStoppedNode(std::uint32_t caller) { callers_[caller].met_stopped_node = true; }
-  // Faults doom the caller's open attempt, as they do all of its region. That says nothing of the other callers.
-  void Discount(std::uint32_t caller) { callers_[caller].is_discounted = callers_[caller].is_open; }
+  // Faults doom the caller's open attempt, as they do all of its region. That says nothing of the other callers,
+  // unless faults have disabled them too.
+  void Discount(std::uint32_t caller) { callers_[caller].is_discounted |= callers_[caller].is_open && !is_disabled(); }
   [[nodiscard]] bool is_disabled() const { return disabled_since_.has_value(); }
   [[nodiscard]] bool HasMetStoppedNode(std::uint32_t caller) const { return callers_[caller].met_stopped_node; }
   // Until the first fault or answer, the cluster is still starting.
