@@ -20,7 +20,7 @@ namespace tools {
 struct Measures;
 struct FigureSubject;
 
-struct Figure {
+struct Figure {  // NOLINT(clang-analyzer-optin.performance.Padding): in the order of an entry in the list
   // Times are in nanoseconds, and shares per million.
   enum class Unit : std::uint8_t { kCount, kTime, kShare, kBytes, kTenths };
   enum class Worse : std::uint8_t { kHigher, kLower, kNeither };

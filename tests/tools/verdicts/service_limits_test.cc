@@ -33,11 +33,11 @@ class ServiceLimits : public testing::Test, public harness::Workspace {
 };
 
 TEST_F(ServiceLimits, AReadDoesNotEndAnOutageOfWrites) {
-  EXPECT_NEAR(LongestOutage("no-writes"), 20 * kSecond, kSecond / 2);
+  EXPECT_NEAR(LongestOutage("no-writes"), 20 * kSecond, 0.5 * kSecond);
   EXPECT_THAT(StoryOf("no-writes"), AllOf(HasSubstr("the outage begins: no write succeeds for 19.9"),
                                           Not(ContainsRegex(R"(\* c[0-9]+ reads)"))));
   const std::string raft = "--set cluster.config= --set cluster.protocol=raft --set cluster.config.reads=follower";
-  EXPECT_NEAR(LongestOutage("no-writes", raft), 20 * kSecond, kSecond / 2);
+  EXPECT_NEAR(LongestOutage("no-writes", raft), 20 * kSecond, 0.5 * kSecond);
 }
 
 TEST_F(ServiceLimits, ExportsThatAreTooLargeAreAnOutageOfTheirHop) {
