@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
-#include <ranges>
 #include <string>
 #include <utility>
 #include <vector>
@@ -171,10 +170,11 @@ struct ServiceMeter::State {
   // connections, then an attempt at a stopped node says nothing of the hop.
   [[nodiscard]] bool HasOpenTier(std::optional<std::uint32_t> region, const Physics& physics) const {
     if (first_hop.senders.front().nodes < first_hop.nodes) return false;
-    return std::ranges::any_of(std::views::iota(first_hop.first, first_hop.first + first_hop.nodes), [&](auto node) {
+    for (std::uint32_t node = first_hop.first; node < first_hop.first + first_hop.nodes; ++node) {
       const bool is_used = !region || !first_hop.is_regional || regions[node] == *region;
-      return is_used && physics.processes[node].up() && physics.processes[node].drains == 0;
-    });
+      if (is_used && physics.processes[node].up() && physics.processes[node].drains == 0) return true;
+    }
+    return false;
   }
 
   void LookAtGroup(Group& group, std::optional<std::uint32_t> region, const Physics& physics) {
