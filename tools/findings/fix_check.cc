@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "invariants/traits.h"
 #include "scenarios/format/text.h"
+#include "sim/node_crash.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
@@ -24,8 +25,6 @@ namespace {
 
 // The check ends as untested once it has tried this many seeds for each one that has counted.
 constexpr std::uint64_t kSeedsOfACountedRun = 20;
-// A change after which one seed in this many violates another invariant has traded one failure for another.
-constexpr std::uint64_t kSeedsOfAnotherViolation = 10;
 // Runs beyond the needed ones leave most of the budget to the repeated search.
 constexpr std::uint64_t kDivisorBeforeSearch = 10;
 constexpr std::chrono::seconds kUsualSettle{10};
@@ -68,15 +67,22 @@ core::Duration DelayOf(std::uint64_t seed) {
   return std::chrono::milliseconds(5 << seed % kScales) * static_cast<int>(1 + seed / kScales % kSteps);
 }
 
-// Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop.
-std::string WhyUntested(const sim::Report& report, const std::string& monitor) {
+// A report leaves these out while they have nothing to say.
+bool IsJudgedSilently(const std::string& monitor) {
+  return monitor == sim::kNoCrash || invariants::HasTraits(monitor, invariants::kBackstop);
+}
+
+// Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop, but not the invariant.
+std::string WhyUntested(const sim::Plan& plan, const sim::Report& report, const std::string& monitor) {
+  if (std::ranges::count(plan.without, monitor) > 0) return "expect.without turns off " + monitor;
   if (report.violation) return "a violation ended the run";
   if (!report.cut_short.empty()) return report.cut_short;
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (shortfall.monitor.empty() && !shortfall.untested) return shortfall.text;
   }
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
-  if (own == report.monitors.end()) return report.as_expected ? "" : monitor + ": not applicable";
+  if (own == report.monitors.end())
+    return report.as_expected && IsJudgedSilently(monitor) ? "" : monitor + " no longer applies to this scenario";
   if (own->outcome == sim::Outcome::kHolds || own->no_occasion || (report.as_expected && !report.excused.empty()))
     return "";
   return monitor + ": " + own->explanation;
@@ -216,9 +222,11 @@ class Checker {
       return {.cost = kEventsToBegin, .doubt = error.substr(0, error.find('\n'))};
     }
     const std::optional<Failure> failure = FailureOf(*report);
-    Trial trial{
-        .cost = CostOf(*report), .recurs = RefutesFix(recorded_, failure), .doubt = WhyUntested(*report, monitor_)};
-    trial.may_hide_violation = MayHideViolation(forms_.front().scenario.plan, *report);
+    const sim::Plan& plan = forms_.front().scenario.plan;
+    Trial trial{.cost = CostOf(*report),
+                .recurs = RefutesFix(recorded_, failure),
+                .doubt = WhyUntested(plan, *report, monitor_)};
+    trial.may_hide_violation = MayHideViolation(plan, *report);
     trial.makes_failed_check = !OmitsFailedCheck(*report, recorded_);
     if (!report->violation) trial.tests = sim::programs::ReportOf(*report).tests;
     if (failure && (trial.recurs || !failure->is_known_gap)) trial.violation = {report->seed, *failure};
@@ -250,7 +258,8 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
   using Result = FixCheck::Result;
   const fix_check::Checker checker(experiment, seed, budget);
   bool has_made_failed_check = false;
-  std::uint64_t new_failures = 0, missed_promises = 0;
+  bool has_new_failure = false;
+  std::uint64_t missed_promises = 0;
   programs::AwaitedTests awaited(seed.expected.tests);
   FixCheck check{.needed = RunsToRuleOut(ShareOf(seed.rate) / 2)};
   RunFollowingSeeds(
@@ -261,10 +270,11 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         awaited.Add(trial.tests);
         check.spent += trial.cost;
         check.violated += trial.violation ? 1 : 0;
-        new_failures += trial.is_new_failure ? 1 : 0;
         missed_promises += trial.misses_promise ? 1 : 0;
         check.untriggered += trial.misses_trigger && trial.doubt.empty() ? 1 : 0;
-        if (trial.recurs || !check.violation) check.violation = std::move(trial.violation);
+        if (trial.recurs || !check.violation || (trial.is_new_failure && !has_new_failure))
+          check.violation = std::move(trial.violation);
+        has_new_failure = has_new_failure || trial.is_new_failure;
         if (trial.recurs) {
           check.result = Result::kRecurs;
           return false;
@@ -296,10 +306,11 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
                       ? "the test or assertion that failed no longer runs"
                       : "the test " + scenarios::Printable(absent) + ", which failed or had not ended, no longer runs";
   }
-  // A file without a rate may be a released one, which has always passed beside other bugs.
-  if (check.result == Result::kFixed && seed.rate.runs() > 0 &&
-      new_failures * fix_check::kSeedsOfAnotherViolation >= check.seeds)
+  // The new failure may be the same bug, which another invariant now reports.
+  if (has_new_failure && (check.result == Result::kFixed || check.misses_promises)) {
     check.result = Result::kOtherViolations;
+    check.misses_promises = false;
+  }
   if (check.result == Result::kFixed && seed.rate.runs() > 0) checker.TryDelays(seed.seed, check);
   if (check.result != Result::kRecurs) return check;
   if (absl::Status confirmed = checker.Confirm(*check.violation); !confirmed.ok()) return confirmed;

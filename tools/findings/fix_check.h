@@ -3,7 +3,7 @@
 // It runs the following seeds until enough of them have held (recurrence.h). A run counts only if it tested the
 // invariant: its faults began, the nodes did useful work, and the invariant was decided. A shrunk file often ends
 // before that, because its violation ended it. Such a seed runs again in the extended form, with a longer storm and
-// with requests throughout.
+// with requests throughout. One run with a failure that the file did not have is enough to deny the fix.
 #pragma once
 
 #include <cstdint>
@@ -31,7 +31,8 @@ struct FixCheck {
   std::uint64_t violated = 0;     // known gaps do not count
   std::uint64_t seeds = 0;        // that were tried
   std::uint64_t spent = 0;        // of the budget
-  // The recorded violation with kRecurs. Otherwise the first other one, whose run does not count.
+  // The recorded violation with kRecurs. Otherwise the first new one, or else the first other one, whose run does not
+  // count.
   std::optional<Sighting> violation{};
   std::string doubt{};  // why the first run that did not count fell short
   // With kUntested: the faults now come before the server has acknowledged anything. A server that has begun to wait

@@ -51,7 +51,7 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
     case FixCheck::Result::kRecurs:
       return fix_text::Where(*check.violation, seed);
     case FixCheck::Result::kOtherViolations:
-      text = "the recorded violation is gone";
+      text = "the recorded violation is gone, but the same bug may have another name now";
       break;
     case FixCheck::Result::kUnfinished:
       text = absl::StrCat("the run with seed ", seed.seed + check.seeds, " may hide the violation: ", check.doubt);
