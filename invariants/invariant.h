@@ -88,11 +88,16 @@ class [[nodiscard]] Ruling {
   [[gnu::always_inline]] static Ruling Undecided(std::string why) {
     return {Result::kUndecided, 0, Hold(std::move(why), ViolationKind(0))};
   }
+  // Undecided for a reason that more time cannot remove. A campaign tolerates no such run.
+  [[gnu::cold]] static Ruling Hopeless(std::string why) {
+    return Undecided(std::move(why)).With({.is_hopeless = true});
+  }
   // For a broken or undecided ruling: `Ruling::Broken(why).With({.key = 3})`.
   [[gnu::cold]] Ruling With(core::Details details) && {
     if (why_ == nullptr) return std::move(*this);
     if (details.nodes.empty()) details.nodes = std::move(why_->details.nodes);
     if (details.work == core::Details::Work::kNone) details.work = why_->details.work;
+    details.is_hopeless |= why_->details.is_hopeless;
     why_->details = std::move(details);
     return std::move(*this);
   }
@@ -249,6 +254,7 @@ class Monitor {
     const bool first = broken && violation.empty();
     if (violation.empty() && (broken || undecided.empty())) details = why.details;
     if (why.details.work > work) work = why.details.work;
+    details.is_hopeless |= !broken && (result == Ruling::Result::kBroken || why.details.is_hopeless);
     if (first) {
       violation = why.text;
       kind = why.kind.value;

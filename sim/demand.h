@@ -30,6 +30,7 @@ struct Demand {
   std::string obstacle{};         // only for people; no code reads it
   bool is_unfinished = false;     // work or a check was left unfinished; false: there was nothing to check
   bool is_after_healing = false;  // an invariant of progress would report its lack too
+  bool is_hopeless = false;       // more time cannot meet it
 };
 
 }  // namespace sim

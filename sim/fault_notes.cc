@@ -63,13 +63,33 @@ void NoteFault(const Plan& plan, std::size_t place, const WindowCounts& counts, 
   if (counts.protected_tiers > 0) note("targets", "spared a disk outside the cluster; a tier needs disk_faults=true");
 }
 
+bool IsWithheld(const Plan& plan, std::size_t place, const Engine& engine) {
+  const Physics& physics = engine.physics();
+  if (!TraitsOf(plan.faults[place].kind).loses_synced_data()) return false;
+  const auto is_open = [](auto may_damage) { return may_damage != 0; };
+  if (std::any_of(physics.may_damage.begin(), physics.may_damage.begin() + physics.members, is_open)) return false;
+  bool has_victims = false;
+  for (const ActiveFault& active : engine.windows()) {
+    if (active.place != place || !active.HasCome(physics.now)) continue;
+    for (const core::NodeId victim : active.window.nodes) {
+      if (core::Number(victim) >= physics.members || physics.IsRetired(core::Number(victim))) return false;
+      has_victims = true;
+    }
+  }
+  return has_victims || std::ranges::none_of(physics.may_damage, is_open);
+}
+
 // One note for each setting that protects victims, however many faults it affects.
-void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const Physics& physics,
+void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const Engine& engine,
                 std::vector<Note>& notes) {
+  const Physics& physics = engine.physics();
   std::vector<std::size_t> by_budget, by_quorum;
+  std::vector<std::string> withheld;
   for (std::size_t place = 0; place < counts.size(); ++place) {
     const bool spared = physics.spared[static_cast<std::size_t>(FindFaultKind(plan.faults[place].kind))] > 0;
-    if (counts[place].protected_disks > 0) {
+    if (IsWithheld(plan, place, engine)) {
+      withheld.push_back(absl::StrCat("faults[", place, "] (", plan.faults[place].kind, ")"));
+    } else if (counts[place].protected_disks > 0) {
       by_budget.push_back(place);
     } else if (plan.keep_quorum && spared && counts[place].begun > 0) {
       by_quorum.push_back(place);
@@ -80,6 +100,12 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
       notes.push_back(
           {field, absl::StrCat("kept faults[", absl::StrJoin(places, ","), "] from hitting some nodes", remedy), true});
   };
+  if (!withheld.empty()) {
+    notes.push_back({"cluster.disk.budget",
+                     absl::StrCat("withheld ", absl::StrJoin(withheld, ", "), ", since ", plan.protocol,
+                                  " needs every disk here; \"unrestricted\" lets them hit"),
+                     true});
+  }
   note("cluster.disk.budget", by_budget, "; \"unrestricted\" lets them hit all");
   note("run.keep_quorum", by_quorum, "");
 }
@@ -97,6 +123,11 @@ void NoteHalted(const Plan& plan, std::size_t typed, const Physics& physics, std
 
 }  // namespace
 
+void MarkWithheld(const Plan& plan, const Engine& engine, std::vector<TypedFaultReport>& typed) {
+  for (std::size_t place = 0; place < typed.size(); ++place)
+    typed[place].is_withheld = typed[place].effects == 0 && IsWithheld(plan, place, engine);
+}
+
 std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine) {
   std::vector<Note> notes;
   if (plan.windows) return notes;  // a seed file has the faults as they happened
@@ -107,7 +138,7 @@ std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine) {
     NoteCutRegion(plan, active, engine.physics(), notes);
   }
   for (std::size_t place = 0; place < counts.size(); ++place) NoteFault(plan, place, counts[place], engine, notes);
-  NoteSpared(plan, counts, engine.physics(), notes);
+  NoteSpared(plan, counts, engine, notes);
   NoteHalted(plan, counts.size(), engine.physics(), notes);
   return notes;
 }

@@ -9,7 +9,10 @@
 
 namespace sim {
 
-// Names each typed fault that never began, was cut short, found no victim or spared one.
+// Sets `is_withheld`. The budget withholds a fault that destroys data from a protocol that needs all of its disks.
+void MarkWithheld(const Plan& plan, const Engine& engine, std::vector<TypedFaultReport>& typed);
+
+// Names each typed fault that never began, was cut short, found no victim, spared one or is withheld.
 std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine);
 
 }  // namespace sim

@@ -384,6 +384,7 @@ struct Plan {
   std::string delay_until = "stored";
   Ratio delay_share{Ratio::kBillion};
   std::optional<Ratio> downstream_availability{};  // of each hop after the first
+  bool is_typed_seed = false;                      // the scenario is explored, and this seed runs it as typed
 };
 
 }  // namespace sim

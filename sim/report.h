@@ -49,6 +49,7 @@ struct MonitorReport {
   bool undecided = false;
   core::Duration settle_needed{};  // for a decision; 0: unknown
   core::Details::Work work{};      // kNone: more time would not change the outcome
+  bool is_hopeless = false;        // it is undecided, and stays so with any time; see invariants::Ruling::Hopeless
 };
 
 // A way in which the run differs from its scenario.
@@ -65,7 +66,8 @@ struct Shortfall {
   std::string text;
   bool unfinished = false;  // work or a check was left unfinished; false: there was nothing to check
   core::Duration settle_needed{};
-  bool untested = false;  // of Demand::Scope::kTestedRun
+  bool untested = false;     // of Demand::Scope::kTestedRun
+  bool is_hopeless = false;  // more time cannot remove it
 };
 
 // The longest period in which a running node stayed behind the others; see lag.h.
@@ -87,6 +89,7 @@ struct FaultReport {
 struct TypedFaultReport {
   std::uint64_t windows = 0;
   std::uint64_t effects = 0;
+  bool is_withheld = false;  // under any seed, the disk budget keeps it from all of its victims
 };
 
 // The number of victims that a kind of fault hit in this role and phase.
@@ -287,6 +290,7 @@ struct Report {
   std::vector<TypedFaultReport> typed_faults{};     // in the scenario's order; empty for a seed file
   std::vector<Demand> demands{};                    // each with the evidence of this run
   std::shared_ptr<ServiceLevels> levels{};          // set whenever `service` is; see service_levels.h
+  bool is_typed_seed = false;                       // see Plan::is_typed_seed
 };
 
 }  // namespace sim

@@ -156,6 +156,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.sent = engine.SentRequests();
   report.notes = NotesOnFaults(plan, engine);
   report.typed_faults = engine.typed_faults();
+  MarkWithheld(plan, engine, report.typed_faults);
   report.exhausted_events = engine.events() >= plan.max_events && engine.cut_short().empty();
   report.behind = engine.behind();
   report.needed_lossless_phase = engine.has_stopped_losing();

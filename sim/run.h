@@ -279,6 +279,7 @@ class WatchedWorld final : public Watched {
     if constexpr (kHasAlarms) {
       const bool is_final = !monitor.violation.empty() && monitor.details.work == core::Details::Work::kNone;
       if (!is_final) report.monitors.back().work = monitor.work;
+      report.monitors.back().is_hopeless = monitor.violation.empty() && monitor.details.is_hopeless;
     }
   }
   [[gnu::noinline]] void TellHealth() requires kHasAlarms { panel_.OnHealth(world_.Health()); }

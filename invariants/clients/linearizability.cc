@@ -39,8 +39,8 @@ struct Linearizability {
       store.WriteCalled(f.value, now);
     }
     if (!store.repeated()) return Ruling::Noted();
-    return Ruling::Undecided(core::Text(f.value) + " was written to key " + core::Text(f.key) +
-                             " twice, so reads cannot be matched to writes");
+    return Ruling::Hopeless(core::Text(f.value) + " was written to key " + core::Text(f.key) +
+                            " twice, so reads cannot be matched to writes");
   }
   Ruling On(core::NodeId, const facts::Returned& f) {
     const Asked& it = asked[core::Number(f.request.client)];

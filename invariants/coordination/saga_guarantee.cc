@@ -20,7 +20,7 @@ struct SagaGuarantee {
 
   Ruling On(core::NodeId, const facts::SagaBegun& f) {
     if (f.steps >= kMostSteps)
-      return Ruling::Undecided(core::Texts(f.saga, " has more steps than this invariant can check"));
+      return Ruling::Hopeless(core::Texts(f.saga, " has more steps than this invariant can check"));
     Of(f.saga).steps = f.steps;
     open.insert(f.saga);
     return Ruling::Noted();

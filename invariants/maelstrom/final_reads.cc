@@ -59,7 +59,7 @@ std::vector<Ruling> FinalReads::Judge(absl::FunctionRef<std::string(const std::v
 
 Ruling FinalReads::JudgeWrong(const Member& reader, const std::string& problem) const {
   for (const auto& [node, member] : members) {
-    if (!member.healed) return Ruling::Undecided(problem + ", but " + core::Text(node) + " was not healed");
+    if (!member.healed) return Ruling::Hopeless(problem + ", but " + core::Text(node) + " was not healed");
   }
   const core::Duration lacking = kQuietTime - (reader.called - quiet_since);
   if (lacking <= core::Duration{}) return JudgeUnconverged(settle, problem);

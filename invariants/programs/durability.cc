@@ -39,7 +39,7 @@ struct Durability {
                     owed->value, " through ", owed->server, " at ", *owed->acknowledged,
                     ", but the final read through ", read.server, " returns ") +
         ValueText(read);
-    if (!excuse.empty()) return Ruling::Undecided(loss + excuse);
+    if (!excuse.empty()) return Ruling::Hopeless(loss + excuse);
     core::Details details{.nodes = {owed->server, read.server}, .key = read.key, .values = {owed->value}};
     if (read.value) details.values.push_back(*read.value);
     return Ruling::Broken(loss).With(std::move(details));

@@ -1,6 +1,7 @@
 // HopelessRetries: a collector's settings may make it fail one request every time, with a retryable error. The request
 // is larger than a whole queue, or is for a member whose exporter cannot open a shared file. Its sender rightly retries
-// until it gives up. No time to settle allows for that, so work that waits behind such a request is undecided.
+// until it gives up. No time to settle allows for that, so work that waits behind such a request is undecided,
+// and no campaign tolerates the run.
 #pragma once
 
 #include <string>
@@ -26,8 +27,8 @@ struct HopelessRetries {
   [[nodiscard]] Ruling Excuse(Ruling waiting, const std::string& problem) const {
     if (collector == facts::kNobody || !waiting.broken()) return waiting;
     const char* const why = is_too_large ? "is larger than its queue_size" : "its exporters can never take";
-    return Ruling::Undecided(problem + core::Texts(", perhaps because ", collector, " keeps getting a request that ",
-                                                   why, "; see sending_queue in traces.tiers"));
+    return Ruling::Hopeless(problem + core::Texts(", perhaps because ", collector, " keeps getting a request that ",
+                                                  why, "; see sending_queue in traces.tiers"));
   }
 };
 

@@ -273,7 +273,7 @@ struct TraceCompleteness {
     }
     if (losses.missing > 0) problem += " (the first: " + pipeline.Describe(losses.first_missing, index) + ")";
     if (core_nodes.size() < pipeline.programs.nodes)
-      return Ruling::Undecided(problem + ", but a node that was not healed may hold them");
+      return Ruling::Hopeless(problem + ", but a node that was not healed may hold them");
     if (Served() > 0) return JudgeSlow(settle, problem, absent, Served());
     return JudgeWaiting(settle, "programs", problem);
   }

@@ -38,6 +38,8 @@ struct Details {
   // Of a program's crash, which may come long before its violation.
   std::vector<std::string> stack{};  // becomes sim::Violation::stack
   std::uint64_t crash_event = 0;     // in which the process died; 0: none did
+
+  bool is_hopeless = false;  // of an undecided ruling: no further time, of the run or of a search, can decide it
 };
 
 }  // namespace core

@@ -644,6 +644,8 @@ absl::StatusOr<LoadedScenario> ParseScenario(std::string_view text, const Origin
   for (const auto& variant : proto.variants()) loaded.variants.push_back(variant.name());
   wrong.push_back(ChooseVariant(origin.variant, proto, where));
   loaded.has_own_swarm = proto.has_swarm() && !proto.swarm().explore();
+  loaded.is_pooled_to_explore = !proto.expect().pooled() && std::ranges::count(sets, kSetToExplore) > 0 &&
+                                std::ranges::count(sets, kSetToPool) == 1;
   for (const std::string& assignment : sets) wrong.push_back(Set(assignment, proto, where));
   wrong.push_back(ResolveInto(std::move(proto), std::move(where), origin, "", loaded));
   if (std::all_of(wrong.begin(), wrong.end(), [](const absl::Status& status) { return status.ok(); })) return loaded;

@@ -32,6 +32,9 @@ inline constexpr std::string_view kPlainBackend = "plain_backend";
 
 using faultline::scenarios::Scenario;
 
+// `--explore` stands for these two assignments.
+inline constexpr std::string_view kSetToExplore = "swarm.explore=true", kSetToPool = "expect.pooled=true";
+
 inline constexpr std::size_t kMostScenarioBytes = 1 << 20;
 
 // Mirrors collector::GeneratedConfig, which this folder may not include.
@@ -109,6 +112,7 @@ struct LoadedScenario {
   std::vector<std::string> variants{};  // the names of the variants in the text; removed from `proto`
   std::vector<std::string> copied{};    // the files of programs whose contents were copied into `proto`
   bool has_own_swarm = false;           // the text has a `swarm` block without `explore`
+  bool is_pooled_to_explore = false;    // `expect.pooled` came with `swarm.explore`, and is not meant for typed seeds
 };
 
 // Adds the errors that only the registries can find. Called only for a scenario that already has other errors.

@@ -122,7 +122,7 @@ void Command::AddSets(std::vector<std::string>& sets) {
 }
 
 namespace {
-constexpr std::array<std::string_view, 2> kSetsOfExplore{"swarm.explore=true", "expect.pooled=true"};
+constexpr std::array<std::string_view, 2> kSetsOfExplore{scenarios::kSetToExplore, scenarios::kSetToPool};
 }  // namespace
 
 void Command::AddExplore(std::vector<std::string>& sets, std::function<bool()> applies) {

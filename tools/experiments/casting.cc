@@ -65,6 +65,8 @@ absl::StatusOr<Experiment> PrepareOn(const std::string& protocol, const std::str
   if (cast->plan.holds.empty()) proto.mutable_expect()->set_pooled(true);
   absl::StatusOr<scenarios::LoadedScenario> fitted = scenarios::Resolve(std::move(proto), cast->where, cast->origin);
   if (!fitted.ok()) return fitted.status();
+  fitted->has_own_swarm = cast->has_own_swarm;
+  fitted->is_pooled_to_explore = cast->is_pooled_to_explore && !cast->plan.holds.empty();
   absl::StatusOr<Experiment> experiment = Prepare(*std::move(fitted), traces);
   for (const core::Parameter& given : cast->plan.config) {
     if (!experiment.ok() || std::ranges::count(experiment->scenario.plan.config, given) > 0) continue;

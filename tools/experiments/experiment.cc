@@ -259,7 +259,7 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
   const bool explores = base.proto.swarm().explore();
   if (auto typed = explores && RunsAsTyped(base, seed) ? AsTyped(base) : std::nullopt) {
     absl::StatusOr<Experiment> one = DrawnFor(WithScenario(experiment, *std::move(typed)), seed, is_compared);
-    if (one.ok()) one->scenario.plan.violates_in_some_run = true;
+    if (one.ok()) one->scenario.plan.is_typed_seed = one->scenario.plan.violates_in_some_run = true;
     return one;
   }
   absl::StatusOr<scenarios::LoadedScenario> drawn = Draw(experiment, seed, is_compared);

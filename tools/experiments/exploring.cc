@@ -128,6 +128,7 @@ std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario
   scenarios::Scenario typed = explored.proto;
   typed.mutable_swarm()->clear_explore();
   if (!explored.has_own_swarm && !typed.swarm().tiers()) typed.clear_swarm();
+  if (explored.is_pooled_to_explore) typed.mutable_expect()->clear_pooled();
   absl::StatusOr<scenarios::LoadedScenario> resolved = scenarios::Resolve(std::move(typed), {}, explored.origin);
   if (!resolved.ok()) return std::nullopt;
   sim::Plan& plan = resolved->plan;

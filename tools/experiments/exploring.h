@@ -17,7 +17,8 @@ namespace tools {
 // Whether an explored scenario runs as typed under this seed.
 bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed);
 
-// The scenario without `explore`. It may still have a swarm of its own. None: it cannot run without the draws.
+// The scenario without `explore`, and with its own demands. It may still have a swarm of its own. None: it cannot run
+// without the draws.
 std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario& explored);
 
 // Removes the limits and invariants that correct code may break under the draws. Returns a note for each.

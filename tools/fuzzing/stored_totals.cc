@@ -74,6 +74,9 @@ void StoreTotals(const DemandTotals& totals, faultline::tools::FuzzResults& file
     stored.set_untested(total.untested);
     stored.set_tested(total.tested);
     stored.set_lossless(total.lossless);
+    stored.set_hopeless(total.hopeless);
+    stored.set_typed(total.typed);
+    stored.set_typed_undecided(total.typed_undecided);
     for (const DemandName& demand : total.met) stored.add_met(stored_totals::TextOf(demand));
     for (const auto& [demand, runs] : total.unmet) {
       faultline::tools::Cell& unmet = *stored.add_unmet();
@@ -85,6 +88,7 @@ void StoreTotals(const DemandTotals& totals, faultline::tools::FuzzResults& file
       added.set_run(run);
       added.set_seed(first.seed);
       added.set_reason(scenarios::Printable(first.reason));
+      added.set_is_hopeless(first.is_hopeless);
     }
   }
 }
@@ -95,8 +99,8 @@ absl::StatusOr<DemandTotals> ReadTotals(const faultline::tools::FuzzResults& fil
   DemandTotals totals;
   for (const faultline::tools::Totals& stored : file.totals()) {
     TargetTotals& total = totals[stored.target()];
-    total = {stored.runs(),     stored.failed(), stored.undecided(), stored.exhausted(),
-             stored.untested(), stored.tested(), stored.lossless()};
+    total = {stored.runs(),   stored.failed(),   stored.undecided(), stored.exhausted(), stored.untested(),
+             stored.tested(), stored.lossless(), stored.hopeless(),  stored.typed(),     stored.typed_undecided()};
     for (const std::string& text : stored.met()) {
       const std::optional<DemandName> demand = stored_totals::ParseDemand(text);
       if (!demand) return unknown;
@@ -108,7 +112,7 @@ absl::StatusOr<DemandTotals> ReadTotals(const faultline::tools::FuzzResults& fil
       total.Miss(*demand, unmet.runs());
     }
     for (const auto& first : stored.first_undecided())
-      total.first_undecided[first.run()] = {first.seed(), first.reason()};
+      total.first_undecided[first.run()] = {first.seed(), first.reason(), first.is_hopeless()};
   }
   return totals;
 }

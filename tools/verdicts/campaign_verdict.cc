@@ -1,19 +1,21 @@
 #include "tools/verdicts/campaign_verdict.h"
 
 #include "tools/support/exit_code.h"
+#include "tools/verdicts/demands.h"
 
 namespace tools {
 namespace campaign_verdict {
 namespace {
 
-bool HasTooManyUndecided(const TargetTotals& total, sim::Ratio most) {
-  const auto allowed = static_cast<unsigned __int128>(total.runs) * most.parts_per_billion / sim::Ratio::kBillion;
-  return total.undecided > allowed || (total.undecided > 0 && total.undecided == total.runs);
+bool AreTooMany(std::uint64_t undecided, std::uint64_t runs, sim::Ratio most) {
+  const auto allowed = static_cast<unsigned __int128>(runs) * most.parts_per_billion / sim::Ratio::kBillion;
+  return undecided > allowed || (undecided > 0 && undecided == runs);
 }
 
-// Other faults may keep a single run from meeting a demand. But one run is enough to miss an expected violation.
+// Other faults may keep a single run from meeting a demand. But one run is enough to miss an expected violation,
+// and a short campaign has only one run as typed.
 bool IsLacking(const DemandName& demand, std::uint64_t missed_in) {
-  return missed_in > 1 || demand.kind == sim::Demand::Kind::kViolation;
+  return missed_in > 1 || demand.kind == sim::Demand::Kind::kViolation || demand.subject == verdicts::kAsTyped;
 }
 
 }  // namespace
@@ -24,8 +26,12 @@ CampaignVerdict JudgeCampaign(const DemandTotals& totals, sim::Ratio max_undecid
   CampaignVerdict verdict;
   for (const auto& [target, total] : totals) {
     if (total.exhausted > 0) verdict.doubts.push_back({Kind::kExhausted, target});
-    if (campaign_verdict::HasTooManyUndecided(total, max_undecided))
+    if (campaign_verdict::AreTooMany(total.undecided, total.runs, max_undecided)) {
       verdict.doubts.push_back({Kind::kTooManyUndecided, target});
+    } else if (campaign_verdict::AreTooMany(total.typed_undecided, total.typed, max_undecided)) {
+      verdict.doubts.push_back({Kind::kTooManyAsTyped, target});
+    }
+    if (total.hopeless > 0) verdict.doubts.push_back({Kind::kHopeless, target});
     if (total.untested > 0 && total.tested == 0) verdict.doubts.push_back({Kind::kUntested, target});
     for (const auto& [demand, runs] : total.unmet) {
       if (campaign_verdict::IsLacking(demand, runs)) verdict.doubts.push_back({Kind::kUnmet, target, demand});

@@ -3,7 +3,9 @@
 // A night has a million runs, and a few stay undecided by chance. So a campaign holds if, for each target:
 //
 // * no run has failed;
-// * at most a stated share of the runs is undecided, and none has used up its events, which may hide a livelock;
+// * at most a stated share of the runs is undecided. That also applies to the runs as typed of an explored scenario,
+//   since drawn runs must not thin them out;
+// * more time could decide each of those runs, and none has used up its events, which may hide a livelock;
 // * some run is tested, and each demand that several runs have made is met in one of them.
 //
 // With a share of 2 %, 1,000 runs may have 20 undecided ones, and 49 runs none.
@@ -20,7 +22,7 @@ namespace tools {
 
 // One reason why a campaign does not hold, other than a failed run.
 struct CampaignDoubt {
-  enum class Kind : std::uint8_t { kExhausted, kTooManyUndecided, kUntested, kUnmet };
+  enum class Kind : std::uint8_t { kExhausted, kTooManyUndecided, kUntested, kUnmet, kHopeless, kTooManyAsTyped };
   Kind kind{};
   std::string target{};
   DemandName demand{};  // for kUnmet

@@ -15,7 +15,10 @@ constexpr auto kKindNames = std::to_array<std::string_view>(
     {"check", "answer", "stored_span", "fault_effect", "operation", "promise", "test", "violation"});
 
 void KeepFirst(std::map<std::uint64_t, TargetTotals::Undecided>& runs) {
-  while (runs.size() > TargetTotals::kMostKept) runs.erase(std::prev(runs.end()));
+  while (runs.size() > TargetTotals::kMostKept) {
+    const auto last = std::find_if(runs.rbegin(), runs.rend(), [](const auto& run) { return !run.second.is_hopeless; });
+    runs.erase(std::prev(last == runs.rend() ? runs.end() : last.base()));
+  }
 }
 
 }  // namespace
@@ -34,16 +37,23 @@ bool IsUndecided(const sim::Report& report) {
   return !report.as_expected && !report.violation && !report.missed && !IsUntested(report);
 }
 
+bool IsHopeless(const sim::Report& report) {
+  return IsUndecided(report) && std::ranges::any_of(report.shortfalls, &sim::Shortfall::is_hopeless);
+}
+
 void TargetTotals::Add(std::uint64_t run, const sim::Report& report) {
   ++runs;
   failed += !report.as_expected && (report.violation || report.missed) ? 1 : 0;
   untested += IsUntested(report) ? 1 : 0;
   tested += IsTested(report) ? 1 : 0;
   lossless += report.needed_lossless_phase && !report.violation ? 1 : 0;
+  typed += report.is_typed_seed ? 1 : 0;
   if (IsUndecided(report)) {
     ++undecided;
+    typed_undecided += report.is_typed_seed ? 1 : 0;
+    hopeless += IsHopeless(report) ? 1 : 0;
     exhausted += report.exhausted_events ? 1 : 0;
-    first_undecided[run] = {report.seed, DoubtAbout(report)};
+    first_undecided[run] = {report.seed, DoubtAbout(report), IsHopeless(report)};
     demand_totals::KeepFirst(first_undecided);
   }
   CHECK(!report.as_expected || !report.missed);
@@ -67,6 +77,9 @@ void TargetTotals::Join(const TargetTotals& other) {
   untested += other.untested;
   tested += other.tested;
   lossless += other.lossless;
+  hopeless += other.hopeless;
+  typed += other.typed;
+  typed_undecided += other.typed_undecided;
   for (const DemandName& demand : other.met) Meet(demand);
   for (const auto& [demand, times] : other.unmet) Miss(demand, times);
   first_undecided.insert(other.first_undecided.begin(), other.first_undecided.end());

@@ -27,6 +27,8 @@ std::optional<sim::Demand::Kind> DemandKindNamed(std::string_view name);
 
 // The run is inconclusive, and is neither excused nor merely untested.
 bool IsUndecided(const sim::Report& report);
+// It is undecided, and more time could not decide it, as when a pipeline has stalled for good.
+bool IsHopeless(const sim::Report& report);
 
 // Of one scenario on one protocol.
 struct TargetTotals {
@@ -34,6 +36,7 @@ struct TargetTotals {
   struct Undecided {
     std::uint64_t seed = 0;
     std::string reason{};  // only for people
+    bool is_hopeless = false;
   };
 
   std::uint64_t runs = 0;
@@ -42,10 +45,14 @@ struct TargetTotals {
   std::uint64_t exhausted = 0;  // of those, the ones that used up their events
   std::uint64_t untested = 0, tested = 0;
   std::uint64_t lossless = 0;  // runs without a violation that needed a phase without packet loss
+  std::uint64_t hopeless = 0;  // of the undecided runs; see IsHopeless
+  // Of an explored scenario: the runs as typed, and the undecided ones among them.
+  std::uint64_t typed = 0, typed_undecided = 0;
   // A demand is in one of these two, or in none.
   std::set<DemandName> met{};
-  std::map<DemandName, std::uint64_t> unmet{};           // with the number of runs that made it in vain
-  std::map<std::uint64_t, Undecided> first_undecided{};  // by the run's number in its campaign
+  std::map<DemandName, std::uint64_t> unmet{};  // with the number of runs that made it in vain
+  std::map<std::uint64_t, Undecided>
+      first_undecided{};  // by the run's number in its campaign; hopeless ones are kept first
 
   void Add(std::uint64_t run, const sim::Report& report);
   void Join(const TargetTotals& other);

@@ -48,6 +48,7 @@ std::vector<sim::Demand> DemandsOf(const sim::Plan& plan) {
   if (plan.programs && !is_lone_test) demand(kAnswer, kOutput, kEachRun);
   demand(kStoredSpan, "", kEachRun);
   demand(kStoredSpan, "", kSomeRun);
+  if (plan.is_typed_seed) demand(kStoredSpan, kAsTyped, kSomeRun);
 
   if (plan.programs) demand(kOperation, "", kTestedRun);
   if (plan.programs) demand(kOperation, kEach, kSomeRun);

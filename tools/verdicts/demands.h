@@ -22,6 +22,11 @@ inline constexpr std::string_view kEach = "*";
 // The subjects of Demand::Kind::kAnswer, beside the operations and members of programs.
 inline constexpr std::string_view kRequests = "request", kOutput = "output";
 
+// Of Demand::Kind::kStoredSpan: only the seeds that run an explored scenario as typed can meet it.
+inline constexpr std::string_view kAsTyped = "as typed";
+// Of Demand::Kind::kFaultEffect: it takes the place of the typed faults' demands if all of them are withheld.
+inline constexpr std::string_view kSomeTypedFault = "some typed fault";
+
 // In the order in which a report lists the unmet ones. None is met yet.
 std::vector<sim::Demand> DemandsOf(const sim::Plan& plan);
 

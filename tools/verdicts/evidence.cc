@@ -111,6 +111,7 @@ class Counter {
     static const std::string nothing(sim::kJudgedNothing);
     Demand& added = AddOf(monitor.name, demand, checks, monitor.explanation.empty() ? nothing : monitor.explanation);
     added.is_unfinished = monitor.undecided;
+    added.is_hopeless = monitor.is_hopeless;
     if (!is_decided && (monitor.undecided || LostItsCore(report_, monitor.name))) added.scope = Demand::Scope::kEachRun;
   }
 
@@ -158,9 +159,13 @@ class Counter {
     const sim::SpanCounts& spans = *report_.spans;
     const std::uint64_t stored =
         spans.stored + (report_.tiers ? report_.tiers->destinations.front().stored : spans.acknowledged);
-    const bool applies = demand.scope == Demand::Scope::kEachRun ? !MayStoreNothing(spans) : spans.lost > 0;
+    const bool applies = demand.scope == Demand::Scope::kEachRun ? !MayStoreNothing(spans)
+                         : demand.subject == kAsTyped            ? spans.lost > 0 || spans.emitted == 0
+                                                                 : spans.lost > 0;
     if (stored > 0 || applies) {
-      Add(demand, stored, "no span was stored").is_unfinished = true;
+      Demand& added = Add(demand, stored, "no span was stored");
+      added.is_unfinished = true;
+      added.is_hopeless = spans.emitted > 0 && spans.in_flight == 0;
     } else if (demand.scope == Demand::Scope::kEachRun && spans.dropped.contains("gave_up")) {
       Add({demand.kind, demand.subject, Demand::Scope::kTestedRun}, 0, "no span was stored");
     }
@@ -188,6 +193,7 @@ class Counter {
     return effects;
   }
 
+  // The user cannot make a withheld fault strike, so it is no demand. But a scenario without any other tests nothing.
   void CountEffects(const Demand& demand) {
     if (demand.subject.empty()) {
       std::string why = "no fault had an effect";
@@ -199,7 +205,11 @@ class Counter {
     const std::size_t place = next_fault_++;
     CHECK(demand.subject == SubjectOfFault(plan_, place));
     const auto fault = place < report_.typed_faults.size() ? report_.typed_faults[place] : sim::TypedFaultReport{};
-    Add(demand, EffectsOf(plan_.faults[place].kind, fault.windows, fault.effects), "it had no effect");
+    if (!fault.is_withheld) {
+      Add(demand, EffectsOf(plan_.faults[place].kind, fault.windows, fault.effects), "it had no effect");
+    } else if (place == 0 && std::ranges::all_of(report_.typed_faults, &sim::TypedFaultReport::is_withheld)) {
+      AddOf(std::string(kSomeTypedFault), demand, 0, "all are withheld");
+    }
   }
 
   void CountOperations(const Demand& demand) {

@@ -60,8 +60,9 @@ std::vector<sim::Demand> UnmetOf(const sim::Report& report, const std::vector<si
 
 std::vector<sim::Shortfall> ShortfallsOf(const sim::Report& report, const std::vector<sim::Demand>& demands) {
   if (!report.cut_short.empty()) {
-    const bool untested = sim::programs::ReportOf(report).ended_untested;
-    return {{"", report.cut_short, !untested, {}, untested}};
+    const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
+    const bool untested = programs.ended_untested;
+    return {{"", report.cut_short, !untested, {}, untested, !programs.unsupported.empty()}};
   }
   std::vector<sim::Shortfall> shortfalls;
   for (const sim::Demand& demand : UnmetOf(report, demands)) {
@@ -69,7 +70,7 @@ std::vector<sim::Shortfall> ShortfallsOf(const sim::Report& report, const std::v
     const sim::MonitorReport* const monitor = FindMonitor(report, invariant);
     shortfalls.push_back({invariant, demand.obstacle, demand.is_unfinished,
                           monitor != nullptr ? monitor->settle_needed : core::Duration{},
-                          demand.scope == sim::Demand::Scope::kTestedRun});
+                          demand.scope == sim::Demand::Scope::kTestedRun, demand.is_hopeless});
   }
   return shortfalls;
 }
@@ -124,6 +125,7 @@ void Judge(const sim::Plan& plan, sim::Report& report) {
   report.known_gap = std::move(verdict.known_gap);
   report.shortfalls = std::move(verdict.shortfalls);
   report.demands = std::move(verdict.demands);
+  report.is_typed_seed = plan.is_typed_seed;
 }
 
 // The caller may have the plan of a swarm, and not the one that was drawn for this run. So the recorded verdict counts.
@@ -158,8 +160,10 @@ bool LacksEffect(const sim::Report& report) {
   });
 }
 
+// A hopeless shortfall is often the cause of the others.
 std::string Unfinished(const sim::Report& report) {
-  const auto first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::unfinished);
+  auto first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::is_hopeless);
+  if (first == report.shortfalls.end()) first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::unfinished);
   if (report.as_expected || first == report.shortfalls.end()) return "";
   return ShortfallText(*first);
 }

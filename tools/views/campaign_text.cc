@@ -4,6 +4,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/text.h"
 #include "tools/support/number_text.h"
+#include "tools/verdicts/demands.h"
 
 namespace tools {
 namespace campaign_text {
@@ -16,8 +17,11 @@ std::string UnmetText(const DemandName& demand) {
     case Kind::kCheck:
       return "no run checked " + subject;
     case Kind::kStoredSpan:
-      return "runs lost spans, and none stored any";
+      return subject == verdicts::kAsTyped ? "the scenario as typed stored no span, under any of its seeds"
+                                           : "runs lost spans, and none stored any";
     case Kind::kFaultEffect:
+      if (subject == verdicts::kSomeTypedFault)
+        return "cluster.disk.budget withholds every fault of the scenario; add another one, or set \"unrestricted\"";
       return subject + " had an effect in no run; give it another kind, other targets or more time";
     case Kind::kOperation:
       return "the operation " + subject + " succeeded in no run";
@@ -26,6 +30,12 @@ std::string UnmetText(const DemandName& demand) {
     default:
       return absl::StrCat("no run met the demand ", std::string(NameOf(demand.kind)), " ", subject);
   }
+}
+
+std::string ShareText(std::uint64_t undecided, const std::string& runs, sim::Ratio max_undecided) {
+  return absl::StrCat(Grouped(undecided), " of ", runs, undecided == 1 ? " is" : " are",
+                      " undecided, and --max-undecided allows ",
+                      core::FormatPartsPerBillion(max_undecided.parts_per_billion));
 }
 
 // Results of earlier releases do not have their undecided runs by target.
@@ -40,9 +50,12 @@ std::string DoubtText(const CampaignDoubt& doubt, const TargetTotals& total, sim
       return Count(total.exhausted, "run") + " used up run.max_events, which may hide a livelock";
     case CampaignDoubt::Kind::kTooManyUndecided:
       if (total.undecided == total.runs) return "no run was decided";
-      return absl::StrCat(Grouped(total.undecided), " of ", Count(total.runs, "run"),
-                          total.undecided == 1 ? " is" : " are", " undecided, and --max-undecided allows ",
-                          core::FormatPartsPerBillion(max_undecided.parts_per_billion));
+      return campaign_text::ShareText(total.undecided, Count(total.runs, "run"), max_undecided);
+    case CampaignDoubt::Kind::kTooManyAsTyped:
+      if (total.typed_undecided == total.typed) return "no run of the scenario as typed was decided";
+      return campaign_text::ShareText(total.typed_undecided, Count(total.typed, "run") + " as typed", max_undecided);
+    case CampaignDoubt::Kind::kHopeless:
+      return "more time cannot decide " + Count(total.hopeless, "run") + ", so --max-undecided does not apply";
     case CampaignDoubt::Kind::kUntested:
       return "the faults tested nothing in any run";
     case CampaignDoubt::Kind::kUnmet:
