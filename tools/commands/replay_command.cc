@@ -1,12 +1,15 @@
 // replay: repeats recorded runs and compares the results. tools/findings/replay.h decides each outcome.
 //
 // A different digest may also mean that runs are not deterministic. A second run distinguishes the two cases.
+#include "tools/commands/replay_command.h"
+
 #include <algorithm>
 #include <chrono>
 #include <cstdio>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -100,6 +103,7 @@ class ReplaySession {
       : options_(options), style_(StyleOf(options.output.color)), progress_(options.output.progress) {}
 
   int Run(const std::vector<std::string>& files);
+  ReplayResult RunInTest(const std::string& file);
 
  private:
   void ReplayOne(const std::string& file);
@@ -144,6 +148,12 @@ int ReplaySession::Run(const std::vector<std::string>& files) {
   if (!options_.bisect) return exit_code_;
   const bool told = exit_code_ == kAsExpected || exit_code_ == kUnexpected || exit_code_ == kInconclusive;
   return told ? bisect_code_ : kCannotTell;
+}
+
+ReplayResult ReplaySession::RunInTest(const std::string& file) {
+  ReplayOne(file);
+  if (cases_.empty()) return {kInterrupted, "interrupted"};
+  return {exit_code_, cases_.back().details + cases_.back().error};
 }
 
 void ReplaySession::WriteJUnit() {
@@ -373,6 +383,13 @@ int ReplayCommand(const ReplayOptions& options) {
     return PrintErrors(
         absl::InvalidArgumentError(option + ": want one seed file, got " + std::to_string(files->size())));
   return ReplaySession(options).Run(*files);
+}
+
+ReplayResult ReplayInTest(const std::string& file) {
+  ReplayOptions options;
+  options.expect = ReplayExpect::kHolds;
+  options.jobs = std::max(1U, std::thread::hardware_concurrency());
+  return ReplaySession(options).RunInTest(file);
 }
 
 namespace {

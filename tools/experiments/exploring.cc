@@ -124,6 +124,8 @@ bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed) 
   return !explored.plan.violates.empty() || seed % kOneTypedSeedIn == 1;
 }
 
+std::uint64_t TypedSeedNear(std::uint64_t seed) { return seed - seed % kOneTypedSeedIn + 1; }
+
 std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario& explored) {
   scenarios::Scenario typed = explored.proto;
   typed.mutable_swarm()->clear_explore();

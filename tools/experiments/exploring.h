@@ -16,6 +16,8 @@ namespace tools {
 
 // Whether an explored scenario runs as typed under this seed.
 bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed);
+// A seed that does so, and differs from this one in its last digit.
+std::uint64_t TypedSeedNear(std::uint64_t seed);
 
 // The scenario without `explore`, and with its own demands. It may still have a swarm of its own. None: it cannot run
 // without the draws.

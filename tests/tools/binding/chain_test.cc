@@ -11,7 +11,7 @@
 #include "tools/bind.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/summary.h"
-#include "tools/shrinking/drawn_run.h"
+#include "tools/properties/drawn_run.h"
 #include "tools/views/report_text.h"
 
 namespace tools::chain_test {

@@ -4,7 +4,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/workspace.h"
-#include "tools/shrinking/drawn_run.h"
+#include "tools/properties/drawn_run.h"
 
 namespace honest_verdicts_test {
 namespace {

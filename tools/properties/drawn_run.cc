@@ -1,11 +1,13 @@
-#include "tools/shrinking/drawn_run.h"
+#include "tools/properties/drawn_run.h"
 
 #include <algorithm>
 #include <iterator>
-#include <stdexcept>
+#include <optional>
 #include <utility>
 
 #include "tools/experiments/experiment.h"
+#include "tools/properties/campaign.h"
+#include "tools/properties/saved_run.h"
 #include "tools/shrinking/reduce.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/support/build_info.h"
@@ -14,21 +16,8 @@
 namespace tools {
 namespace {
 
+using property_tests::OrThrow;
 using scenarios::SeedFile;
-
-template <class T>
-T OrThrow(absl::StatusOr<T> value) {
-  if (!value.ok()) throw std::invalid_argument(std::string(value.status().message()));
-  return *std::move(value);
-}
-
-absl::StatusOr<sim::Report> ReportOfRun(const SeedFile& run) {
-  absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(run, {}, run.name());
-  if (!loaded.ok()) return loaded.status();
-  const std::uint64_t seed = loaded->seed;
-  const absl::StatusOr<Experiment> experiment = Prepare(*std::move(loaded));
-  return experiment.ok() ? Run(*experiment, {.seed = seed}) : experiment.status();
-}
 
 }  // namespace
 
@@ -43,6 +32,8 @@ SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, const std::str
 }
 
 std::string ViolatedBy(const SeedFile& run) {
+  if (property_tests::IsSavedRun(run)) return property_tests::JudgeSavedRun();
+  if (std::optional<std::string> judged = property_tests::JudgeCase(run)) return *std::move(judged);
   const absl::StatusOr<sim::Report> report = ReportOfRun(run);
   if (!report.ok()) return "could not run: " + std::string(report.status().message());
   if (report->as_expected) return "";
@@ -51,9 +42,12 @@ std::string ViolatedBy(const SeedFile& run) {
   return unfinished.empty() ? "" : "inconclusive: " + unfinished;
 }
 
-bool Finishes(const SeedFile& run) {
-  const absl::StatusOr<sim::Report> report = ReportOfRun(run);
-  return report.ok() && Unfinished(*report).empty();
+absl::StatusOr<sim::Report> ReportOfRun(const SeedFile& run) {
+  absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(run, {}, run.name());
+  if (!loaded.ok()) return loaded.status();
+  const std::uint64_t seed = loaded->seed;
+  const absl::StatusOr<Experiment> experiment = Prepare(*std::move(loaded));
+  return experiment.ok() ? Run(*experiment, {.seed = seed}) : experiment.status();
 }
 
 std::string Describe(const SeedFile& run) {

@@ -17,9 +17,9 @@ scenarios::SeedFile DrawRun(const std::string& protocol, std::uint64_t seed, con
 
 // The run's violation, such as "vote-once: n1 voted twice in t3". Empty if the run finished without one.
 // Otherwise the text begins with "could not run", or with "inconclusive" if work was still pending.
+// A run from AnyRunOf is one of a campaign (campaign.h), or stands for a seed file (saved_run.h).
 std::string ViolatedBy(const scenarios::SeedFile& run);
-// False in those two cases. Shrinking must not trade a violation for one of them.
-bool Finishes(const scenarios::SeedFile& run);
+absl::StatusOr<sim::Report> ReportOfRun(const scenarios::SeedFile& run);
 
 // The text of a seed file for `faultline replay`.
 std::string Describe(const scenarios::SeedFile& run);
