@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 #include <cstddef>
+#include <cstdint>
 #include <string>
 #include <string_view>
 
@@ -63,11 +64,12 @@ void NoteFault(const Plan& plan, std::size_t place, const WindowCounts& counts, 
   if (counts.protected_tiers > 0) note("targets", "spared a disk outside the cluster; a tier needs disk_faults=true");
 }
 
-bool IsWithheld(const Plan& plan, std::size_t place, const Engine& engine) {
+// A setting that keeps a fault from every member, because the protocol can spare none.
+enum class Withheld : std::uint8_t { kNo, kByBudget, kByQuorum };
+
+// Without a window, nothing shows whom the fault would have hit.
+bool HitsOnlyMembers(std::size_t place, const Engine& engine) {
   const Physics& physics = engine.physics();
-  if (!TraitsOf(plan.faults[place].kind).loses_synced_data()) return false;
-  const auto is_open = [](auto may_damage) { return may_damage != 0; };
-  if (std::any_of(physics.may_damage.begin(), physics.may_damage.begin() + physics.members, is_open)) return false;
   bool has_victims = false;
   for (const ActiveFault& active : engine.windows()) {
     if (active.place != place || !active.HasCome(physics.now)) continue;
@@ -76,7 +78,37 @@ bool IsWithheld(const Plan& plan, std::size_t place, const Engine& engine) {
       has_victims = true;
     }
   }
-  return has_victims || std::ranges::none_of(physics.may_damage, is_open);
+  return has_victims;
+}
+
+Withheld WhyWithheld(const Plan& plan, std::size_t place, const Engine& engine) {
+  const Physics& physics = engine.physics();
+  const auto kind = static_cast<std::size_t>(FindFaultKind(plan.faults[place].kind));
+  const FaultTraits& traits = FaultKinds()[kind]->traits;
+  bool may_damage = false, may_fall = false;
+  for (std::uint32_t member = 0; member < physics.members && !(may_damage && may_fall); ++member) {
+    may_damage = may_damage || physics.MayDamage(member);
+    may_fall = may_fall || physics.MayFall(member);
+  }
+  if (!may_damage && traits.loses_synced_data() &&
+      (std::ranges::count(physics.may_damage, 1) == 0 || HitsOnlyMembers(place, engine)))
+    return Withheld::kByBudget;
+  const bool takes_down = traits.stop != FaultTraits::Stop::kNone || physics.spared[kind] > 0;
+  return !may_fall && takes_down && HitsOnlyMembers(place, engine) ? Withheld::kByQuorum : Withheld::kNo;
+}
+
+void NoteWithheld(const Plan& plan, const std::vector<Withheld>& withheld, std::vector<Note>& notes) {
+  const auto note = [&](Withheld why, const char* field, const char* reason) {
+    std::vector<std::string> faults;
+    for (std::size_t place = 0; place < withheld.size(); ++place) {
+      if (withheld[place] == why) faults.push_back(absl::StrCat("faults[", place, "] (", plan.faults[place].kind, ")"));
+    }
+    if (!faults.empty())
+      notes.push_back(
+          {field, absl::StrCat("withheld ", absl::StrJoin(faults, ", "), ", since ", plan.protocol, reason), true});
+  };
+  note(Withheld::kByBudget, "cluster.disk.budget", " needs every disk here; \"unrestricted\" lets them hit");
+  note(Withheld::kByQuorum, "run.keep_quorum", " needs every node here");
 }
 
 // One note for each setting that protects victims, however many faults it affects.
@@ -84,12 +116,11 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
                 std::vector<Note>& notes) {
   const Physics& physics = engine.physics();
   std::vector<std::size_t> by_budget, by_quorum;
-  std::vector<std::string> withheld;
+  std::vector<Withheld> withheld;
   for (std::size_t place = 0; place < counts.size(); ++place) {
+    if (withheld.emplace_back(WhyWithheld(plan, place, engine)) != Withheld::kNo) continue;
     const bool spared = physics.spared[static_cast<std::size_t>(FindFaultKind(plan.faults[place].kind))] > 0;
-    if (IsWithheld(plan, place, engine)) {
-      withheld.push_back(absl::StrCat("faults[", place, "] (", plan.faults[place].kind, ")"));
-    } else if (counts[place].protected_disks > 0) {
+    if (counts[place].protected_disks > 0) {
       by_budget.push_back(place);
     } else if (plan.keep_quorum && spared && counts[place].begun > 0) {
       by_quorum.push_back(place);
@@ -100,12 +131,7 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
       notes.push_back(
           {field, absl::StrCat("kept faults[", absl::StrJoin(places, ","), "] from hitting some nodes", remedy), true});
   };
-  if (!withheld.empty()) {
-    notes.push_back({"cluster.disk.budget",
-                     absl::StrCat("withheld ", absl::StrJoin(withheld, ", "), ", since ", plan.protocol,
-                                  " needs every disk here; \"unrestricted\" lets them hit"),
-                     true});
-  }
+  NoteWithheld(plan, withheld, notes);
   note("cluster.disk.budget", by_budget, "; \"unrestricted\" lets them hit all");
   note("run.keep_quorum", by_quorum, "");
 }
@@ -125,7 +151,7 @@ void NoteHalted(const Plan& plan, std::size_t typed, const Physics& physics, std
 
 void MarkWithheld(const Plan& plan, const Engine& engine, std::vector<TypedFaultReport>& typed) {
   for (std::size_t place = 0; place < typed.size(); ++place)
-    typed[place].is_withheld = typed[place].effects == 0 && IsWithheld(plan, place, engine);
+    typed[place].is_withheld = typed[place].effects == 0 && WhyWithheld(plan, place, engine) != Withheld::kNo;
 }
 
 std::vector<Note> NotesOnFaults(const Plan& plan, const Engine& engine) {

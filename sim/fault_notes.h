@@ -9,7 +9,8 @@
 
 namespace sim {
 
-// Sets `is_withheld`. The budget withholds a fault that destroys data from a protocol that needs all of its disks.
+// Sets `is_withheld`. If a protocol needs all of its members, the disk budget lets no fault destroy their data, and
+// `keep_quorum` lets none take them down.
 void MarkWithheld(const Plan& plan, const Engine& engine, std::vector<TypedFaultReport>& typed);
 
 // Names each typed fault that never began, was cut short, found no victim, spared one or is withheld.

@@ -20,6 +20,8 @@
 #include "tools/binding/catalog.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/experiment.h"
+#include "tools/verdicts/campaign_verdict.h"
+#include "tools/views/campaign_text.h"
 
 namespace scenarios_test {
 namespace {
@@ -100,16 +102,31 @@ std::vector<std::tuple<std::string, std::string>> AllCasts() {
   return all;
 }
 
+// NTP writes nothing, and is the only one to read the bounds of its clock. SWIM writes only when it starts or refutes.
+bool HasNoUseFor(const std::string& protocol, const std::string& fault) {
+  const std::size_t open = fault.find('(');
+  if (open == std::string::npos) return false;
+  const std::string kind = fault.substr(open + 1, fault.size() - open - 2);
+  if (kind == "clock_bound_violated") return protocol != "ntp";
+  const bool is_of_disks = kind.starts_with("disk_") || kind == "crash_at_storage_op" ||
+                           sim::TraitsOf(kind).disk != sim::FaultTraits::Disk::kIntact;
+  return is_of_disks && (protocol == "ntp" || protocol == "swim");
+}
+
 class AnyScenarioOnAnyProtocol : public testing::TestWithParam<std::tuple<std::string, std::string>> {};
 
 TEST_P(AnyScenarioOnAnyProtocol, GivesTheExpectedResult) {
   constexpr std::uint64_t kSeeds = 3;
   const auto& [name, protocol] = GetParam();
   const tools::Experiment experiment = tools::CastFor(protocol, name, {}).value();
+  tools::TargetTotals totals;
   for (std::uint64_t seed = 1001; seed <= 1000 + kSeeds; ++seed) {
     const sim::Report report = RunSeed(experiment, seed);
     EXPECT_TRUE(report.as_expected) << "seed " << seed << WhyNot(report);
+    totals.Add(seed, report);
   }
+  for (const tools::CampaignDoubt& doubt : tools::JudgeCampaign({{"", totals}}, {}).doubts)
+    EXPECT_TRUE(HasNoUseFor(protocol, doubt.demand.subject)) << tools::DoubtText(doubt, totals, {});
 }
 
 INSTANTIATE_TEST_SUITE_P(All, AnyScenarioOnAnyProtocol, testing::ValuesIn(AllCasts()),

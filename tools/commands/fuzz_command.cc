@@ -90,6 +90,8 @@ absl::Status AddAll(const std::vector<std::string>& protocols, const FuzzOptions
       if (!played.violates.empty()) {
         for (const auto& gap : own->proto.expect().sooner()) played.known_gaps.push_back({gap.monitor(), gap.reason()});
       }
+      // The faults were chosen for the scenario's own protocol. Another one may have no disk, or read no clock.
+      if (protocol != own->plan.protocol) played.needs_effect = false;
       plan.targets.push_back(*std::move(target));
     }
   }

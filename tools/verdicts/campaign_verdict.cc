@@ -1,5 +1,7 @@
 #include "tools/verdicts/campaign_verdict.h"
 
+#include <optional>
+
 #include "tools/support/exit_code.h"
 #include "tools/verdicts/demands.h"
 
@@ -10,6 +12,14 @@ namespace {
 bool AreTooMany(std::uint64_t undecided, std::uint64_t runs, sim::Ratio most) {
   const auto allowed = static_cast<unsigned __int128>(runs) * most.parts_per_billion / sim::Ratio::kBillion;
   return undecided > allowed || (undecided > 0 && undecided == runs);
+}
+
+std::optional<CampaignDoubt::Kind> DoubtOfUndecided(const TargetTotals& total, sim::Ratio most) {
+  using Kind = CampaignDoubt::Kind;
+  if (total.hopeless > 0 && total.undecided < total.runs) return Kind::kHopeless;
+  if (AreTooMany(total.undecided, total.runs, most)) return Kind::kTooManyUndecided;
+  if (AreTooMany(total.typed_undecided, total.typed, most)) return Kind::kTooManyAsTyped;
+  return std::nullopt;
 }
 
 // Other faults may keep a single run from meeting a demand. But one run is enough to miss an expected violation,
@@ -26,12 +36,8 @@ CampaignVerdict JudgeCampaign(const DemandTotals& totals, sim::Ratio max_undecid
   CampaignVerdict verdict;
   for (const auto& [target, total] : totals) {
     if (total.exhausted > 0) verdict.doubts.push_back({Kind::kExhausted, target});
-    if (campaign_verdict::AreTooMany(total.undecided, total.runs, max_undecided)) {
-      verdict.doubts.push_back({Kind::kTooManyUndecided, target});
-    } else if (campaign_verdict::AreTooMany(total.typed_undecided, total.typed, max_undecided)) {
-      verdict.doubts.push_back({Kind::kTooManyAsTyped, target});
-    }
-    if (total.hopeless > 0) verdict.doubts.push_back({Kind::kHopeless, target});
+    if (const auto kind = campaign_verdict::DoubtOfUndecided(total, max_undecided))
+      verdict.doubts.push_back({*kind, target});
     if (total.untested > 0 && total.tested == 0) verdict.doubts.push_back({Kind::kUntested, target});
     for (const auto& [demand, runs] : total.unmet) {
       if (campaign_verdict::IsLacking(demand, runs)) verdict.doubts.push_back({Kind::kUnmet, target, demand});

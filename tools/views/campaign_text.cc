@@ -21,7 +21,7 @@ std::string UnmetText(const DemandName& demand) {
                                            : "runs lost spans, and none stored any";
     case Kind::kFaultEffect:
       if (subject == verdicts::kSomeTypedFault)
-        return "cluster.disk.budget withholds every fault of the scenario; add another one, or set \"unrestricted\"";
+        return "cluster.disk.budget or run.keep_quorum withholds every fault of the scenario; add another kind";
       return subject + " had an effect in no run; give it another kind, other targets or more time";
     case Kind::kOperation:
       return "the operation " + subject + " succeeded in no run";
