@@ -171,13 +171,6 @@ struct NodeOf {
     LocalTime learned{};              // when it last lacked no chosen value, or learnt one
   };
 
-  // A node that has sent us a CatchUp.
-  struct Asker {
-    Answered last{};
-    std::uint32_t restarts{};            // of its current transfer
-    std::optional<Snapshot> outgoing{};  // an older snapshot that we keep for that transfer
-  };
-
   // Durable: changed only by Replay.
   Ballot promised;
   Log log;            // accepted values; those up to `decided` are chosen
@@ -191,7 +184,7 @@ struct NodeOf {
   std::optional<Snapshot> taken;                           // waits for SnapshotDue
   std::optional<replication::Arriving<Machine>> arriving;  // a partly received snapshot, in reply to CatchUp
   LocalTime last_chunk{};                                  // when it last grew
-  core::Map<NodeId, Asker> answered{};
+  core::Map<NodeId, Answered> answered{};                  // by the node that sent a CatchUp
 
   void OnReplaced(const core::Replacement& replacement) { replica.replacement = replacement; }
 
@@ -397,12 +390,10 @@ struct NodeOf {
 
   void On(NodeId from, const CatchUp& m, Env& env) {
     if (m.first > replica.applied) return;
-    Asker& asker = answered[from];
-    if (m.snapshot == Index{}) asker = {asker.last};  // its transfer has ended
+    if (m.snapshot == Index{}) replica.transfers.Finish(from);
     if (m.first <= log.base) {
-      const Snapshot& sent = SnapshotFor(m, asker);
-      const bool goes_on = m.snapshot == sent.index && m.offset <= sent.pieces.size();
-      auto chunk = ChunkOf(sent, goes_on ? m.offset : 0, env.config().snapshot_chunk);
+      auto chunk =
+          replica.transfers.NextChunk({from, m.first, m.snapshot, m.offset}, snapshot, env.config().snapshot_chunk);
       if (AdmitAnswer(from, m, chunk.pieces.size(), env)) env.Send(from, InstallSnapshot{std::move(chunk)});
       return;
     }
@@ -979,16 +970,6 @@ struct NodeOf {
     return news;
   }
 
-  // A new snapshot restarts a transfer. Under load, a transfer that takes longer than the time between two snapshots
-  // would never end. So after a few restarts we keep a copy, which costs as much memory as the state itself.
-  const Snapshot& SnapshotFor(const CatchUp& m, Asker& asker) {
-    constexpr std::uint32_t kRestartsBeforeCopy = 3;
-    if (m.snapshot == Index{} || m.snapshot >= snapshot.index) return snapshot;
-    if (asker.outgoing && asker.outgoing->index >= std::max(m.snapshot, m.first)) return *asker.outgoing;
-    if (++asker.restarts >= kRestartsBeforeCopy) asker.outgoing = snapshot;
-    return snapshot;
-  }
-
   // All nodes take snapshots at the same slots, so that the snapshots can be compared. A snapshot holds one membership,
   // so none is taken while a change is pending. A snapshot that fell due meanwhile is taken when the change takes
   // effect.
@@ -1012,7 +993,7 @@ struct NodeOf {
   // A node repeats its question while a large answer is still in flight. Without heartbeats to that node, only a
   // timeout suggests that the answer was lost.
   bool AdmitAnswer(NodeId to, const CatchUp& question, std::uint64_t items, const Env& env) {
-    Answered& last = answered[to].last;
+    Answered& last = answered[to];
     if (question.first != last.first || question.offset != last.offset) {
       last = {question.first, question.offset, {env.now(), last.resends.early}};
       return true;

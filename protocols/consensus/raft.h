@@ -126,7 +126,7 @@ struct NodeOf {
     Index first;                    // the first entry of this term
     std::uint64_t rounds{};         // heartbeat rounds begun so far
     core::List<Progress> progress;  // indexed by node; our own element tracks our durable log
-    // The snapshot being sent. A newer one does not replace it, or a slow follower might never receive a whole one.
+    // The snapshot that followers are offered. It stays while any of them receives it, until one needs a later one.
     std::optional<Snapshot> outgoing;
     core::List<Unconfirmed> reads;    // ordered by round
     std::optional<NodeId> successor;  // set during a leadership transfer
@@ -356,7 +356,7 @@ struct NodeOf {
       return OnMatch(from, m.index, *progress, env);
     }
     if (!progress->IsReceiving(m.index)) return;
-    const std::uint64_t total = std::get<Leader>(role).outgoing->pieces.size();
+    const std::uint64_t total = replica.transfers.PiecesFor(from, *std::get<Leader>(role).outgoing);
     if (progress->AcknowledgePieces(m.offset, total)) SendSnapshot(from, *progress, env);
   }
 
@@ -549,6 +549,7 @@ struct NodeOf {
       env.Cancel(Timer::kCheckQuorum);
       env.Cancel(Timer::kTransfer);
       ArmElection(env);
+      replica.transfers.DropCopies();
     }
     const auto* follower = std::get_if<Follower>(&role);
     role = Follower{std::nullopt, follower == nullptr ? std::nullopt : follower->heard};
@@ -787,10 +788,12 @@ struct NodeOf {
       if (!sending || leader.outgoing->index <= progress.match) leader.outgoing = snapshot;
       replica.transfers.Begin(to);
     }
-    progress.BeginSnapshot(leader.outgoing->index);
+    const Index receiving = progress.pace == Pace::kSnapshot ? progress.snapshot : Index{};
+    auto chunk = replica.transfers.NextChunk({to, progress.match + 1, receiving, progress.offset}, *leader.outgoing,
+                                             env.config().snapshot_chunk);
+    progress.BeginSnapshot(chunk.index);
     progress.resends.sent = env.now();
-    const std::uint32_t pieces = replica.transfers.Portion(to, env.config().snapshot_chunk);
-    env.Send(to, InstallSnapshot{term, ChunkOf(*leader.outgoing, progress.offset, pieces)});
+    env.Send(to, InstallSnapshot{term, std::move(chunk)});
   }
 
   // Entries after the snapshot are kept only if our log holds the snapshot's last entry (Figure 13, 6). Otherwise the

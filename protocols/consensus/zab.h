@@ -60,7 +60,8 @@ enum class Phase : std::uint8_t { kDiscovery, kSynchronisation, kBroadcast };
 // A snapshot transfer in progress.
 struct Transfer {
   Index index;
-  std::uint64_t offset{};  // pieces sent
+  std::uint64_t offset{};   // pieces sent
+  std::uint64_t counter{};  // of the snapshot's last transaction, which the log may drop during the transfer
 };
 // How much of the leader's history a server has been sent.
 struct Feed {
@@ -724,6 +725,7 @@ struct NodeOf {
         const Learner& learner = leading->learners[node];
         if (learner.stage != Stage::kApart) Reject(NodeId{node}, learner.session.connection, env);
       }
+      replica.transfers.DropCopies();
     }
   }
 
@@ -939,20 +941,21 @@ struct NodeOf {
     }
   }
 
-  // Keeps up to max_inflight chunks in flight. The transfer restarts if a newer snapshot has replaced the old one.
+  // Keeps up to max_inflight chunks in flight.
   void SendSnapshot(NodeId node, Learner& learner, Env& env) {
     Transfer& transfer = *learner.feed.transfer;
-    if (transfer.index != snapshot.index) transfer = {snapshot.index, 0};
-    const std::uint64_t counter = history.At(snapshot.index).counter;
     while (learner.session.unacknowledged.size() < env.config().max_inflight) {
-      auto chunk = ChunkOf(snapshot, transfer.offset, replica.transfers.Portion(node, env.config().snapshot_chunk));
+      auto chunk = replica.transfers.NextChunk({node, learner.feed.sent + 1, transfer.index, transfer.offset}, snapshot,
+                                               env.config().snapshot_chunk);
+      if (chunk.index != transfer.index) transfer = {chunk.index, 0, history.At(chunk.index).counter};
       transfer.offset += chunk.pieces.size();
       const bool last = chunk.last;
-      env.Send(node, learner.session.Stamped(Snap{{}, counter, std::move(chunk)}));
+      env.Send(node, learner.session.Stamped(Snap{{}, transfer.counter, std::move(chunk)}));
       std::get<Leading>(role).age = 0;  // a transfer that makes progress does not count against init_limit
       if (!last) continue;
-      learner.feed.sent = snapshot.index;
-      learner.feed.initial = std::max(learner.feed.initial, snapshot.index);
+      replica.transfers.Release(node);
+      learner.feed.sent = transfer.index;
+      learner.feed.initial = std::max(learner.feed.initial, transfer.index);
       learner.feed.inflight.clear();
       learner.feed.transfer.reset();
       return;

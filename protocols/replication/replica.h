@@ -1,8 +1,7 @@
 // Replica: a state machine with its clients' sessions, and the index up to which the log has been applied (Schneider,
 // "Implementing Fault-Tolerant Services Using the State Machine Approach", 1990).
 //
-// All replicas execute the same proposals in the same order, so all have the same state after the same entry. A
-// snapshot is that state cut into pieces, and replaces the log up to its index.
+// All replicas execute the same proposals in the same order, so all have the same state after the same entry.
 #pragma once
 
 #include <algorithm>
@@ -24,10 +23,10 @@
 #include "protocols/machines/sessions.h"
 #include "protocols/replication/client.h"
 #include "protocols/replication/resends.h"
+#include "protocols/replication/snapshot.h"
+#include "protocols/replication/snapshot_sender.h"
 
 namespace replication::inline shipped {
-
-using core::Epoch;
 
 // --- the content of a log entry ---------------------------------------------------
 
@@ -91,61 +90,6 @@ Proposal<M> ProposalFor(RequestId id, const Request<M>& request, std::uint32_t s
   return {id, request.session, request.command};
 }
 
-// --- snapshots ----------------------------------------------------------------------
-
-template <machines::Divisible M>
-struct Snapshot {
-  using Piece = std::variant<typename M::Part, typename machines::Sessions<M>::Part>;
-  Index index;                  // of the last entry that it covers
-  Epoch epoch;                  // of that entry
-  core::Membership membership;  // as of that entry
-  core::List<Piece> pieces;
-};
-
-// Some pieces of a snapshot, on their way to another replica.
-template <machines::Divisible M>
-struct Chunk {
-  Index index;
-  Epoch epoch;
-  core::Membership membership;
-  std::uint64_t offset{};  // pieces that come before these
-  core::List<typename Snapshot<M>::Piece> pieces;
-  bool last{};
-};
-
-template <machines::Divisible M>
-Chunk<M> ChunkOf(const Snapshot<M>& snapshot, std::uint64_t offset, std::uint32_t most) {
-  CHECK(offset <= snapshot.pieces.size());
-  const std::uint64_t end = std::min<std::uint64_t>(offset + most, snapshot.pieces.size());
-  const auto first = snapshot.pieces.begin();
-  return {snapshot.index,
-          snapshot.epoch,
-          snapshot.membership,
-          offset,
-          {first + static_cast<std::ptrdiff_t>(offset), first + static_cast<std::ptrdiff_t>(end)},
-          end == snapshot.pieces.size()};
-}
-
-// A snapshot that is being received in chunks. It is in memory only, so a crash restarts the transfer.
-template <machines::Divisible M>
-struct Arriving {
-  Epoch sender;  // the sending leader's epoch: another leader cuts the same snapshot differently
-  Snapshot<M> snapshot;
-  bool whole{};
-
-  // Takes the chunk if it is the next one. A chunk of another snapshot restarts the transfer.
-  void Take(Epoch from, const Chunk<M>& chunk) {
-    if (sender != from || snapshot.index != chunk.index) {
-      *this = {from, {chunk.index, chunk.epoch, chunk.membership, {}}, false};
-    }
-    if (whole || chunk.offset != snapshot.pieces.size()) return;
-    snapshot.pieces.insert(snapshot.pieces.end(), chunk.pieces.begin(), chunk.pieces.end());
-    whole = chunk.last;
-  }
-  // The number of pieces received, which is the offset of the next chunk.
-  std::uint64_t offset() const { return snapshot.pieces.size(); }
-};
-
 // Calls `f(command)` for each command in a message, for the invariants that check causality.
 template <machines::Machine M, class F>
 void ForEachCommand(const Proposal<M>& proposal, F&& f) {
@@ -175,7 +119,7 @@ struct Replica {
   M machine;
   machines::Sessions<M> sessions;
   core::List<RequestId> waiting;    // requests that this node has received and must answer
-  TransferAttempts transfers{};     // of our state to other replicas
+  SnapshotSender<M> transfers{};    // of our state to other replicas
   core::Replacement replacement{};  // the default: the node has its first disk
 
   // Executes the next entry, and answers its client if it waits at this node.

@@ -9,7 +9,6 @@
 #include <algorithm>
 #include <cstdint>
 
-#include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
 namespace replication::inline shipped {
@@ -31,24 +30,6 @@ struct Resends {
     }
     sent = now;
     return true;
-  }
-};
-
-// A message that blocks its link for longer than a timeout ends the connection or the leadership, and the transfer
-// starts over. So a transfer that keeps failing uses smaller messages each time.
-struct TransferAttempts {
-  core::Map<core::NodeId, std::uint32_t> unfinished;  // by receiver
-
-  void Begin(core::NodeId to) { ++unfinished[to]; }
-  void Finish(core::NodeId to) { unfinished.erase(to); }
-
-  // The number of items for one message, if the configuration allows `most`.
-  [[nodiscard]] std::uint32_t Portion(core::NodeId to, std::uint32_t most) const {
-    constexpr std::uint32_t kAtFullSize = 3;  // attempts
-    constexpr std::uint32_t kFewestItems = 4;
-    const auto at = unfinished.find(to);
-    if (at == unfinished.end() || at->second <= kAtFullSize) return most;
-    return std::max(most >> std::min(at->second - kAtFullSize, 31U), std::min(most, kFewestItems));
   }
 };
 
