@@ -517,6 +517,7 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   clients_.NoteFaultChange();
   EndCalm(control);
   open_.push_back(event.slot);
+  NoteLateCopies(active);
   NoteVictims();
   Disturb();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
@@ -570,6 +571,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   TickFault(active, physics_, chooser_);
   NoteVictims();
   changed_at_ = physics_.now;
+  if (physics_.orders.empty()) callers_.outages.LookAtFaults(physics_);
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   RecordFault(Entry::Kind::kFaultContinues, active, control);
   GoOn(event.slot, control);
@@ -645,6 +647,7 @@ void Engine::CalmDown() {
 }
 
 void Engine::CarryOutOrders(NodeControl& control) {
+  const bool has_orders = !physics_.orders.empty();
   for (std::size_t i = 0; i < physics_.orders.size(); ++i) {  // NOLINT(modernize-loop-convert): orders make orders
     const Order order = physics_.orders[i];
     switch (order.kind) {
@@ -691,7 +694,7 @@ void Engine::CarryOutOrders(NodeControl& control) {
   }
   physics_.orders.clear();
   TellPauses(control);
-  callers_.outages.LookAtFaults(physics_);
+  if (has_orders) callers_.outages.LookAtFaults(physics_);  // otherwise the caller's own look is enough
 }
 
 // The storm is over; see settle.h.

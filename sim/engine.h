@@ -406,6 +406,8 @@ class Engine {
   [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
   // Call it whenever a fault has acted, or a node has gone down or come up. `cause`: that fault, if any.
   void NoteDisturbances(const ActiveFault* cause = nullptr);
+  // Call it whenever a window has opened.
+  void NoteLateCopies(const ActiveFault& active);
   // Call it whenever a window has opened, acted or closed.
   void NoteVictims();
   // Undoes the fault, and notes how long its effects may last.
@@ -462,6 +464,7 @@ class Engine {
   bool settling_ = false;
   bool awaits_storm_ = false;
   bool has_had_fault_ = false;
+  bool may_have_late_copies_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
   std::vector<std::uint32_t> open_;  // indices in windows_

@@ -9,17 +9,6 @@
 #include "sim/time_bounds.h"
 
 namespace sim {
-namespace {
-
-// A late copy may repeat a heartbeat, and so hide a partition from its receiver.
-bool MayHaveSentLateCopies(const ActiveFault& active) {
-  const FaultKind& kind = *FaultKinds()[active.kind];
-  if (!kind.traits.delays_only_copies || active.values.empty()) return false;
-  const auto after = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
-  return active.values[static_cast<std::size_t>(after - kind.parameters.begin())].max > 0;
-}
-
-}  // namespace
 
 facts::Health Engine::HealthOfMembers() const {
   facts::Health health;
@@ -58,6 +47,14 @@ void Engine::NoteDisturbances(const ActiveFault* cause) {
   }
 }
 
+// A late copy may repeat a heartbeat, and so hide a partition from its receiver.
+void Engine::NoteLateCopies(const ActiveFault& active) {
+  const FaultKind& kind = *FaultKinds()[active.kind];
+  if (!kind.traits.delays_only_copies) return;
+  const auto after = std::ranges::find(kind.parameters, kind.traits.outlasts_by, &FaultParameter::name);
+  may_have_late_copies_ |= active.values[static_cast<std::size_t>(after - kind.parameters.begin())].max > 0;
+}
+
 void Engine::TellPauses(NodeControl& control) {
   for (std::uint32_t node = 0; node < physics_.first_application(); ++node) {
     const bool is_paused = physics_.processes[node].pauses > 0;
@@ -69,8 +66,7 @@ void Engine::TellPauses(NodeControl& control) {
 
 // Empty after the storm, since the damage outside the core then remains without an open fault.
 core::List<core::NodeId> Engine::UndisturbedEndpoints() const {
-  if (settling_ || has_fault_without_victim_ || MayHaveQueuesLeft(physics_)) return {};
-  if (std::ranges::any_of(windows_, MayHaveSentLateCopies)) return {};
+  if (settling_ || has_fault_without_victim_ || may_have_late_copies_ || MayHaveQueuesLeft(physics_)) return {};
   core::List<core::NodeId> undisturbed;
   for (std::uint32_t endpoint = 0; endpoint < is_victim_.size(); ++endpoint) {
     const bool runs = endpoint >= node_count() || physics_.processes[endpoint].attentive();
