@@ -3,6 +3,7 @@
 #include <tuple>
 
 #include "invariants/invariant.h"
+#include "invariants/ranges.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/account_facts.h"
 #include "protocols/core/facts/coordination_facts.h"
@@ -99,7 +100,7 @@ Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent)
     if (!std::ranges::all_of(monitor->Facts(), is_announced) && invariant.name != announcer.of_workload) continue;
     const auto add_routes = [&](std::span<const FactTag> facts, std::vector<Selection::Route>& routes) {
       for (std::size_t fact = 0; fact < facts.size(); ++fact) {
-        if (const Monitor::Handler handler = monitor->HandlerOf(facts[fact]))
+        if (const Monitor::Handler handler = HandlerOfAnnounced(*monitor, facts[fact]))
           routes.push_back({fact, selection.invariants.size(), handler});
       }
     };
@@ -174,7 +175,7 @@ void Seats::FindListeners(std::span<const FactTag> facts, core::List<Listener>* 
   for (std::size_t seat = 0; seat < seats_.size(); ++seat) {
     Monitor& monitor = *seats_[seat].monitor;
     for (std::size_t fact = 0; fact < facts.size(); ++fact) {
-      const Monitor::Handler handler = monitor.HandlerOf(facts[fact]);
+      const Monitor::Handler handler = HandlerOfAnnounced(monitor, facts[fact]);
       if (handler != nullptr) listeners[fact].push_back({seat, &monitor, handler});
     }
   }
@@ -183,7 +184,7 @@ void Seats::FindListeners(std::span<const FactTag> facts, core::List<Listener>* 
 void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, core::List<Listener>* listeners) {
   const auto add = [&](std::span<const FactTag> tags, core::List<Listener>* to) {
     for (std::size_t fact = 0; fact < tags.size(); ++fact) {
-      if (const Monitor::Handler handler = observer.HandlerOf(tags[fact]))
+      if (const Monitor::Handler handler = HandlerOfAnnounced(observer, tags[fact]))
         to[fact].push_back({kNone, &observer, handler});
     }
   };

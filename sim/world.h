@@ -29,6 +29,7 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/range_facts.h"
 #include "protocols/core/handler.h"
 #include "protocols/core/host.h"
 #include "protocols/core/likely.h"
@@ -40,6 +41,7 @@
 #include "sim/engine.h"
 #include "sim/lifecycle.h"
 #include "sim/record_size.h"
+#include "sim/replay_cache.h"
 #include "sim/slab.h"
 #include "sim/timers.h"
 #include "sim/transport.h"
@@ -202,7 +204,10 @@ class World : public Engine {
   const typename N::Config& config() const { return config_; }
   // How often nodes announced each kind of fact.
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const {
-    return Named(core::kTypeNames<typename N::Fact>, announced_.data());
+    auto counts = Named(core::kTypeNames<typename N::Fact>, announced_.data());
+    if constexpr (kAnnouncesRanges)  // they count as the facts that they stand for
+      counts.erase(counts.begin() + static_cast<std::ptrdiff_t>(typename N::Fact(facts::UpdatesKnown{}).index()));
+    return counts;
   }
   // Expensive: it visits every node.
   facts::Vitals Vitals() const {
@@ -270,7 +275,7 @@ class World : public Engine {
         const auto announce = [&](const typename N::Fact& fact) { world_.Announce(node, fact, observer_); };
         world_.hosts_[node].held_facts.Release(survivors, announce);
       }
-      world_.hosts_[node].Crash(survivors);
+      world_.replays_.Crash(node, world_.hosts_[node], survivors);
       world_.timers_[node].Clear();
       if constexpr (kHasOwnStates) world_.physics_.own_states.nodes[node] = {};
     }
@@ -283,7 +288,7 @@ class World : public Engine {
     }
     void Recover(std::uint32_t node) override {
       core::crashes::running.node = node;
-      world_.hosts_[node].Recover();
+      world_.replays_.Recover(node, world_.hosts_[node]);
       if constexpr (core::Replaceable<N>) {
         const std::vector<core::Replacement>& all = world_.physics_.replacements;
         if (!all.empty() && all[node].fence > core::Epoch{})
@@ -410,10 +415,31 @@ class World : public Engine {
         at += taken;
         continue;
       }
+      if constexpr (kAnnouncesRanges) {
+        if (core::Rarely(std::holds_alternative<facts::UpdatesKnown>(facts[at]))) {
+          AnnounceRange(node, facts[at++], notable, observer);
+          continue;
+        }
+      }
       if (notable) [[unlikely]]
         MatchAndNote(node, facts[at], observer);
       Distribute(node, facts[at++], observer);
     }
+  }
+  static constexpr bool kAnnouncesRanges = core::AlternativeOf<facts::UpdatesKnown, typename N::Fact>;
+  // Only the observer gets the range. All others get the facts that it stands for, if they need them.
+  template <class Observer>
+  [[gnu::cold]] void AnnounceRange(std::uint32_t node, const typename N::Fact& fact, bool notable, Observer& observer) {
+    const auto& range = std::get<facts::UpdatesKnown>(fact);
+    announced_[typename N::Fact(facts::UpdateKnown{}).index()] += range.count;
+    const bool is_each_needed = notable || physics_.roles.holdings.tracks() || callers_.meter;
+    for (std::uint32_t place = 0; is_each_needed && place < range.count; ++place) {
+      const facts::UpdateKnown known{range[place]};
+      if (notable) MatchAndNote(node, known, observer);
+      physics_.roles.Learn(node, known);
+      callers_.Learn(node, known, physics_.now);
+    }
+    observer.OnFact(core::NodeId{node}, fact);
   }
   template <class Observer>
   static constexpr bool kTakesSpans = requires {
@@ -1078,6 +1104,7 @@ class World : public Engine {
   core::Effects<N> effects_;                 // empty between steps
   core::List<facts::SpanCarried> manifest_;  // likewise
   Event popped_{};                           // a member, so that it survives a crash
+  ReplayCache<N> replays_;
   [[no_unique_address]] internal::Forks<std::copyable<N>> forks_;
 };
 

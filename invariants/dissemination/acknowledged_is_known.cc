@@ -15,7 +15,8 @@ namespace {
 
 struct AcknowledgedIsKnown {
   static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
-  using OptionalFacts = std::variant<facts::RecoveryBegan, facts::RecoveryEnded, facts::DiskReplaced>;
+  using OptionalFacts =
+      std::variant<facts::RecoveryBegan, facts::RecoveryEnded, facts::DiskReplaced, facts::UpdatesKnown>;
   ByNode<NameSet> known;
   ByNode<NameSet> before_restart;
   ByNode<NameSet> on_old_disks;  // a lost disk is one of the W - 1 failures, also if the writer has yet to answer
@@ -43,6 +44,10 @@ struct AcknowledgedIsKnown {
   }
   Ruling On(core::NodeId node, const facts::UpdateKnown& f) {
     known[node].Add(f.name);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::UpdatesKnown& f) {
+    known[node].AddAll(f);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::UpdateAcknowledged& f) {

@@ -25,7 +25,8 @@ namespace {
 struct MemberLearns {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no member lacked an update of one that it reached";
-  using OptionalFacts = std::variant<facts::UpdateStands, facts::SiblingFalls, facts::ViewInstalled>;
+  using OptionalFacts =
+      std::variant<facts::UpdateStands, facts::SiblingFalls, facts::ViewInstalled, facts::UpdatesKnown>;
 
   struct Debt {
     std::uint64_t lacks{};
@@ -54,6 +55,10 @@ struct MemberLearns {
   }
   Ruling On(core::NodeId node, const facts::UpdateKnown& f) {
     known[node].Add(f.name);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::UpdatesKnown& f) {
+    known[node].AddAll(f);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId /*node*/, const facts::ViewInstalled& /*f*/) {

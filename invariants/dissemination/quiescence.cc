@@ -5,6 +5,7 @@
 // repetitions count only in the second half of the closing phase, and only if the core learns no new update during that
 // phase. It is a violation when one node then sends another the same known update three times.
 #include <optional>
+#include <variant>
 
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
@@ -26,6 +27,7 @@ struct Repetition {
 
 struct Quiescence {
   static constexpr Traits kTraits = kOfHealedCore;
+  using OptionalFacts = std::variant<facts::UpdatesKnown>;
   NodeSet core;
   core::List<core::NodeId> members;  // the nodes of `core`
   core::TrueTime healed{};
@@ -52,10 +54,11 @@ struct Quiescence {
     repeated.clear();
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::UpdateKnown&) {
+  Ruling On(core::NodeId node, const facts::UpdateKnown& f) { return On(node, facts::UpdatesKnown{f.name, 1}); }
+  Ruling On(core::NodeId node, const facts::UpdatesKnown& f) {
     if (!closing || !core.Contains(node)) return Ruling::Noted();
     news = true;
-    ++learnt;
+    learnt += f.count;
     return Ruling::Noted();
   }
   // This counts as news: after a client's retry, the replica needs its peers to confirm the update again.

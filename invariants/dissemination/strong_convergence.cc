@@ -1,7 +1,10 @@
 // Strong convergence: nodes that know the same updates have the same state, in whatever order the updates arrived. Each
 // time a node learns an update, its state is compared with that of the first node that knew the same set.
 //
-// A set is identified by the sum of its elements' fingerprints. The sum has 128 bits, so collisions are negligible.
+// A set is identified by the sum of its elements' fingerprints. The sum has 128 bits, so collisions are negligible. A
+// name adds its own fingerprint and takes away that of its predecessor, so the sum of a range needs only its two ends.
+#include <variant>
+
 #include "invariants/by_node.h"
 #include "invariants/dissemination/updates.h"
 #include "invariants/invariant.h"
@@ -26,6 +29,7 @@ struct Sum {
 struct StrongConvergence {
   static constexpr Traits kTraits = kInCausalOrder | kOfWrites;
   static constexpr std::string_view kNoOccasionAlone = "there is one node only";
+  using OptionalFacts = std::variant<facts::UpdatesKnown>;
 
   struct State {
     Sum known;
@@ -54,14 +58,22 @@ struct StrongConvergence {
     state.standing.Add(core::FingerprintOf(std::pair(f.subject, f.name)));
     return Ruling::Noted();
   }
-  Ruling On(core::NodeId node, const facts::UpdateKnown& f) {
+  Ruling On(core::NodeId node, const facts::UpdateKnown& f) { return Learn(node, f.name, f.name); }
+  // The node was never in the states within the range.
+  Ruling On(core::NodeId node, const facts::UpdatesKnown& f) {
+    return f.count == 0 ? Ruling::Noted() : Learn(node, f.first, f[f.count - 1U]);
+  }
+
+ private:
+  Ruling Learn(core::NodeId node, const facts::UpdateName& from, const facts::UpdateName& last) {
     State& state = nodes[node];
-    state.known.Add(core::FingerprintOf(f.name));
+    state.known.Add(core::FingerprintOf(last));
+    state.known.Remove(core::FingerprintOf(facts::UpdateName{from.node, from.number - 1}));
     const auto [seen, first] = states.TryEmplace(state.known.value, {state.standing.value, node});
     if (first) return Ruling::Noted();
     if (seen->standing == state.standing.value) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " knows the same updates as " + core::Text(seen->by) +
-                          " did, but has a different state, now that it knows " + Name(f.name));
+                          " did, but has a different state, now that it knows " + Name(last));
   }
 };
 

@@ -7,6 +7,7 @@
 #include <string>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/range_facts.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/text.h"
 
@@ -42,6 +43,16 @@ struct NameSet {
     ++of.all;
     Close(of);
     return true;
+  }
+  void AddAll(const facts::UpdatesKnown& range) {
+    if (range.count == 0) return;
+    OfNode& of = nodes[range.first.node];
+    if (range.first.number == 0 || range.first.number > of.all + 1) {
+      for (std::uint32_t place = 0; place < range.count; ++place) Add(range[place]);
+      return;
+    }
+    of.all = std::max(of.all, range[range.count - 1U].number);
+    Close(of);
   }
   void Join(const NameSet& other) {
     for (const auto& [node, theirs] : other.nodes) {

@@ -4,6 +4,7 @@
 // A node that still catches up is slow, not wrong. Its backlog is larger than its configuration can transfer in time.
 // With a fixed time to settle, that holds only for a node that would catch up within the same time again.
 #include <algorithm>
+#include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/dissemination/updates.h"
@@ -16,6 +17,7 @@ namespace {
 
 struct UpdatesSpread {
   static constexpr Traits kTraits = kOfHealedCore | kOfWrites;
+  using OptionalFacts = std::variant<facts::UpdatesKnown>;
   ByNode<NameSet> known;
   NameSet acknowledged;
   NameSet owed;                  // every node of the core must learn these; set when the closing phase begins
@@ -33,6 +35,10 @@ struct UpdatesSpread {
   }
   Ruling On(core::NodeId node, const facts::UpdateKnown& f) {
     known[node].Add(f.name);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::UpdatesKnown& f) {
+    known[node].AddAll(f);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::UpdateAcknowledged& f) {

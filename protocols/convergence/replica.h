@@ -13,6 +13,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <limits>
 #include <type_traits>
 #include <utility>
 #include <variant>
@@ -21,7 +22,9 @@
 #include "protocols/clocks/version_vector.h"
 #include "protocols/convergence/peer_shuffle.h"
 #include "protocols/convergence/store.h"
+#include "protocols/core/env.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/range_facts.h"
 #include "protocols/core/order.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
@@ -76,6 +79,19 @@ template <machines::Convergent M>
 using Facts = core::JoinVariants<std::variant<facts::UpdatesRecovered, facts::UpdateIssued, facts::UpdateKnown,
                                               facts::UpdateRepeated, facts::UpdateAcknowledged>,
                                  core::JoinVariants<StandingFacts<M>, typename M::Fact>>;
+
+// A node may end its facts with these. Only a store of keys has many superseded updates, and the invariant of siblings
+// needs each of them.
+template <machines::Convergent M>
+using RangeFacts =
+    std::conditional_t<machines::Readable<M> && !KeepsSiblings<M>, std::variant<facts::UpdatesKnown>, std::variant<>>;
+
+namespace internal {
+template <class Env>
+inline constexpr bool kTakesRanges = false;
+template <class N>
+inline constexpr bool kTakesRanges<core::Env<N>> = core::AlternativeOf<facts::UpdatesKnown, typename N::Fact>;
+}  // namespace internal
 
 template <class M>
 concept AnnouncesValues = requires(const typename M::Command& command) {
@@ -180,9 +196,7 @@ struct Replica {
       Stand(update, env);
       AnnounceKnown(dot, env);
     }
-    store().context.ForEachBeyond({}, [&](const Dot& dot) {
-      if (store().standing.count(dot) == 0) AnnounceKnown(dot, env);
-    });
+    AnnounceSuperseded(env);
     if constexpr (KeepsSiblings<M>) env.Announce(facts::SiblingsRecovered{});
   }
 
@@ -278,6 +292,37 @@ struct Replica {
 
  private:
   static facts::UpdateName NameOf(const Dot& dot) { return {dot.node, dot.number}; }
+
+  // Announces the known updates that are not live. They are the gaps between the live ones.
+  template <class Env>
+  void AnnounceSuperseded(Env& env) const {
+    const auto& standing = store().standing;
+    for (const auto& count : store().context.all.counts) {
+      Dot next{count.process, 1};
+      const auto end = standing.upper_bound({count.process, count.events});
+      for (auto live = standing.upper_bound({count.process, 0}); live != end; ++live) {
+        AnnounceKnownBefore(live->first.number, next, env);
+        next.number = live->first.number + 1;
+      }
+      AnnounceKnownBefore(count.events + 1, next, env);
+    }
+    for (const Dot& dot : store().context.exceptions) {
+      if (standing.count(dot) == 0) AnnounceKnown(dot, env);
+    }
+  }
+  // Announces the dots of one writer, from `next` to before the number `end`.
+  template <class Env>
+  static void AnnounceKnownBefore(std::uint64_t end, Dot next, Env& env) {
+    if constexpr (internal::kTakesRanges<Env>) {
+      constexpr std::uint64_t kShortest = 8, kLongest = std::numeric_limits<std::uint16_t>::max();
+      while (end - next.number >= kShortest) {
+        const auto count = static_cast<std::uint16_t>(std::min(end - next.number, kLongest));
+        env.Announce(facts::UpdatesKnown{NameOf(next), count});
+        next.number += count;
+      }
+    }
+    for (; next.number < end; ++next.number) AnnounceKnown(next, env);
+  }
 
   template <class Env>
   static bool Refuse(RequestId id, Env& env) {

@@ -104,7 +104,7 @@ struct NodeOf {
   };
   using Message = std::variant<Batch, Took, Probe, Syn, Ack, Ack2>;
   using Record = convergence::Records<Machine>;
-  using Fact = convergence::Facts<Machine>;
+  using Fact = core::JoinVariants<convergence::Facts<Machine>, convergence::RangeFacts<Machine>>;
   enum class Timer : std::uint8_t { kTick };
 
   // The stream to one peer.

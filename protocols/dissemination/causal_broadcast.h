@@ -140,7 +140,8 @@ struct NodeOf {
   using Record = std::variant<Written, Executed, Stable, Checkpoint>;
 
   using Fact =
-      core::JoinVariants<convergence::Facts<Machine>, std::variant<facts::UpdateDelivered, facts::DeliveryRecovered>>;
+      core::JoinVariants<convergence::Facts<Machine>, std::variant<facts::UpdateDelivered, facts::DeliveryRecovered>,
+                         convergence::RangeFacts<Machine>>;
   enum class Timer : std::uint8_t { kTell };
 
   // Durable, and changed only by Replay: `local.durable` and `kept`.

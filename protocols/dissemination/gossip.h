@@ -98,7 +98,7 @@ struct NodeOf {
   };
   using Message = std::variant<Probe, Syn, Ack, Ack2, Rumour>;
   using Record = convergence::Records<Machine>;
-  using Fact = convergence::Facts<Machine>;
+  using Fact = core::JoinVariants<convergence::Facts<Machine>, convergence::RangeFacts<Machine>>;
   enum class Timer : std::uint8_t { kGossip };
 
   convergence::AntiEntropy<Machine> anti_entropy;

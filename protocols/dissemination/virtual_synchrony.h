@@ -83,7 +83,8 @@ struct NodeOf {
   using Fact = core::JoinVariants<convergence::Facts<Machine>,
                                   std::variant<facts::UpdateDelivered, facts::DeliveryRecovered, facts::ViewInstalled,
                                                facts::MembershipAdopted, facts::BallotPromised, facts::ValueProposed,
-                                               facts::ValueAccepted, facts::ValueRecovered, facts::ValueChosen>>;
+                                               facts::ValueAccepted, facts::ValueRecovered, facts::ValueChosen>,
+                                  convergence::RangeFacts<Machine>>;
   enum class Timer : std::uint8_t { kTell };
 
   // A known view later than ours and, if we are a member of it, the part of its state received so far.

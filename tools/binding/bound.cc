@@ -9,6 +9,7 @@
 #include "invariants/span_ledger.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/member_facts.h"
+#include "protocols/core/facts/range_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "scenarios/format/load.h"
 #include "sim/calm.h"
@@ -118,6 +119,8 @@ Vocabulary VocabularyOf(Names names) {
   constexpr auto& kHidden = core::kTypeNames<facts::OnlyForWitness>;
   if (names.facts.size() > kHidden.size() && std::ranges::equal(names.facts.last(kHidden.size()), kHidden))
     names.facts = names.facts.first(names.facts.size() - kHidden.size());
+  if (!names.facts.empty() && names.facts.back() == core::TypeName<facts::UpdatesKnown>())  // see range_facts.h
+    names.facts = names.facts.first(names.facts.size() - 1);
   return {{names.facts.begin(), names.facts.end()},
           {names.messages.begin(), names.messages.end()},
           {names.states.begin(), names.states.end()}};

@@ -3,10 +3,12 @@
 #include <algorithm>
 #include <memory>
 #include <set>
+#include <span>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "invariants/dissemination/recovery_facts.h"
+#include "invariants/ranges.h"
 #include "tools/binding/catalog.h"
 #include "tools/fact_logs/applicability.h"
 #include "tools/fact_logs/causal_merge.h"
@@ -14,7 +16,10 @@
 namespace tools::fact_logs {
 namespace {
 
-bool HasTypes(const runtime::FactLogHeader& header, const std::vector<const FactType*>& types) {
+bool HasTypes(const runtime::FactLogHeader& header, std::span<const FactType* const> types) {
+  // Logs of 0.4.0 and earlier lack this last type.
+  if (types.size() > header.names.size() && types.back()->tag == invariants::TagOf<facts::UpdatesKnown>())
+    types = types.first(types.size() - 1);
   const auto has_shape = [](const FactType* type, const std::string& shape) {
     return type->shape == nullptr || type->shape(runtime::kShapeDepth - 1) == shape;
   };
@@ -121,7 +126,7 @@ class ClusterCheck {
   }
   void Tell(std::uint32_t node, const Step& step, invariants::FactTag tag, const void* fact) {
     for (Seat& seat : seats_) {
-      const invariants::Monitor::Handler handler = seat.monitor->HandlerOf(tag);
+      const invariants::Monitor::Handler handler = invariants::HandlerOfAnnounced(*seat.monitor, tag);
       if (handler != nullptr && handler(*seat.monitor, core::NodeId{node}, fact, views_, {}))
         NoteViolation(seat, "in " + logs_.at(node).PathOf(step.end.start));
     }

@@ -4,6 +4,7 @@
 
 #include <functional>
 
+#include "protocols/core/facts/range_facts.h"
 #include "protocols/core/frame.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/binding/catalog.h"
@@ -151,6 +152,19 @@ TEST_F(FactLogs, FactsOfAnotherVersionAreRefused) {
   header.shapes = {"{i}"};
   Start(1, {});
   EXPECT_THAT(status(), HasSubstr("its facts differ"));
+}
+
+TEST_F(FactLogs, ALogFromBeforeRangesIsStillRead) {
+  Protocol protocol;
+  protocol.name = "logged";
+  protocol.check = [](const sim::Plan&) { return absl::OkStatus(); };
+  protocol.silent = [](const sim::Plan&) { return std::vector<invariants::FactTag>(); };
+  protocol.fact_types = {kCounted, kFactTypes<std::variant<facts::UpdatesKnown>>.data()};
+  AddUnlisted(protocol);
+  header.names = {"Counted"};
+  header.shapes = {"{u}"};
+  Start(0, {core::ToWire(std::variant<Counted>())});
+  EXPECT_EQ(CheckCluster({folder.Path("")}).status().ToString(), "OK");
 }
 
 struct Plain {
