@@ -78,6 +78,16 @@ core::Duration RequestAmong(std::uint64_t callers, const sim::Plan& plan, const 
   return std::max(needs.request, sim::RequestOf(plan).typical + turns * sim::AnswerOf(plan).typical);
 }
 
+void AllowForImpatientClients(const Experiment& experiment, sim::Report& report) {
+  if (experiment.traffic || std::ranges::none_of(report.monitors, &sim::MonitorReport::is_hopeless)) return;
+  const sim::Plan& plan = experiment.scenario.plan;
+  const core::Needs needs = experiment.protocol->needs ? experiment.protocol->needs(plan) : core::Needs{};
+  if (plan.workload.timeout >= RequestAmong(plan.workload.clients, plan, needs)) return;
+  for (sim::MonitorReport& monitor : report.monitors) {
+    if (invariants::HasTraits(monitor.name, invariants::kOfService)) monitor.is_hopeless = false;
+  }
+}
+
 std::vector<sim::Caveat> CaveatsOf(const Experiment& experiment) {
   const Protocol& protocol = *experiment.protocol;
   const sim::Plan& plan = experiment.scenario.plan;

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "sim/plan.h"
+#include "sim/report.h"
 
 namespace tools {
 
@@ -17,5 +18,8 @@ struct Experiment;
 core::Duration RequestAmong(std::uint64_t callers, const sim::Plan& plan, const core::Needs& needs);
 
 std::vector<sim::Caveat> CaveatsOf(const Experiment& experiment);
+
+// An excused stall is hopeless. But clients that time out too soon only need more time, and a swarm may draw them.
+void AllowForImpatientClients(const Experiment& experiment, sim::Report& report);
 
 }  // namespace tools

@@ -344,6 +344,7 @@ absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const RunReque
 void Diagnose(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
   NameOverwrite(experiment, request, report);
   if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, report);
+  AllowForImpatientClients(experiment, report);
   Judge(experiment.scenario.plan, report);
   AddNames(experiment, request, report);
 }

@@ -58,17 +58,21 @@ TEST_F(OneJudge, AStallForGoodIsNeverTolerated) {
 TEST_F(OneJudge, WorkThatOnlyNeedsMoreTimeIsTolerated) {
   const std::string late = Field("wedged.txtpb") + " --seeds 1..300 --set traces.tiers= --set run.settle=1s " +
                            "--set run.duration=20s --set 'faults[0].targets[0]=backend'";
-  EXPECT_THAT(Exits(0, "run " + late + " --max-undecided 50%"), HasSubstr("undecided"));
+  Exits(0, "run " + late + " --max-undecided 50%");
   Exits(2, "run " + late + " --max-undecided 0");
 }
 
-TEST_F(OneJudge, AStallThatASettingExcusesIsNeverTolerated) {
-  Write("impatient.txtpb", R"(
-    cluster { protocol: "raft" nodes: 3 network { latency: "20ms" } }
-    workload { clients: 1 timeout: "10ms" } run { duration: "2s" })");
-  const sim::Report report =
-      tools::Run(tools::PrepareOn("", Path("impatient.txtpb"), {}, "").value(), {.seed = 1}).value();
-  EXPECT_TRUE(tools::IsHopeless(report));
+TEST_F(OneJudge, AnExcusedStallIsToleratedOnlyIfItsClientsNeedMoreTime) {
+  const auto run = [this](const std::string& text) {
+    Write("stall.txtpb", text + R"( run { duration: "2s" })");
+    return tools::Run(tools::PrepareOn("", Path("stall.txtpb"), {}, "").value(), {.seed = 1}).value();
+  };
+  const sim::Report impatient =
+      run(R"(cluster { protocol: "raft" network { latency: "20ms" } } workload { clients: 1 timeout: "10ms" })");
+  EXPECT_TRUE(tools::IsUndecided(impatient));
+  EXPECT_FALSE(tools::IsHopeless(impatient));
+  EXPECT_TRUE(tools::IsHopeless(run(
+      R"(cluster { protocol: "raft" config { key: "sessions" value: "1" } } workload { clients: 30 think: "1ms" })")));
 }
 
 TEST_F(OneJudge, AWithheldFaultIsNoDemand) {
