@@ -50,7 +50,8 @@ struct SnapshotSender {
   // The next chunk, of at most `most` pieces. `offered` is the snapshot with which a transfer would begin now. If the
   // chunk is of another snapshot than the receiver's, the transfer starts over with that one.
   Chunk<M> NextChunk(const Receiver& to, const Snapshot<M>& offered, std::uint32_t most) {
-    const Snapshot<M>& sent = SnapshotFor(to, offered);
+    const Snapshot<M>* const copy = CopyOrRestart(to, offered);
+    const Snapshot<M>& sent = copy == nullptr ? offered : *copy;
     const bool goes_on = to.snapshot == sent.index && to.offset <= sent.pieces.size();
     return ChunkOf(sent, goes_on ? to.offset : 0, Portion(to.node, most));
   }
@@ -84,12 +85,13 @@ struct SnapshotSender {
   }
 
  private:
-  const Snapshot<M>& SnapshotFor(const Receiver& to, const Snapshot<M>& offered) {
-    if (to.snapshot == Index{} || to.snapshot >= offered.index) return offered;
+  // The copy with which the transfer goes on. Null: it gets the offered snapshot, which may count as a restart.
+  const Snapshot<M>* CopyOrRestart(const Receiver& to, const Snapshot<M>& offered) {
+    if (to.snapshot == Index{} || to.snapshot >= offered.index) return nullptr;
     Transfer& transfer = unfinished[to.node];
-    if (transfer.copy && transfer.copy->index >= std::max(to.snapshot, to.first)) return *transfer.copy;
+    if (transfer.copy && transfer.copy->index >= std::max(to.snapshot, to.first)) return &*transfer.copy;
     if (++transfer.restarts >= kRestartsBeforeCopy) transfer.copy = offered;
-    return offered;
+    return nullptr;
   }
 };
 

@@ -40,7 +40,7 @@ struct Hasher {
 constexpr std::uint64_t kLong = ReplayCache<Hasher>::kFewestRecords;
 
 void Write(core::Host<Hasher>& host, std::uint64_t count, harness::Dice& dice) {
-  for (; count > 0; --count) host.journal.push_back(Hasher::Number{dice(1000)});
+  for (; count > 0; --count) host.journal.emplace_back(Hasher::Number{dice(1000)});
 }
 
 TEST(ReplayCache, ReplaysEachRecordOnce) {
@@ -64,7 +64,7 @@ TEST(ReplayCache, AgreesWithAFullReplayWhateverTheDiskLosesOrDrops) {
   for (int restart = 0; restart < 300; ++restart) {
     if (dice(20) == 0) {
       host.checkpoint = host.written();
-      host.journal.push_back(Hasher::Checkpoint{});
+      host.journal.emplace_back(Hasher::Checkpoint{});
       host.DropObsolete(host.written());
     }
     Write(host, dice(4) == 0 ? kLong / 2 : dice(10), dice);
