@@ -6,6 +6,7 @@
 A case is named PROTOCOL/LOAD/FAULT, and a PATTERN such as `gossip/*/crash` selects cases. The short run is lengthened
 until the program's start no longer matters. The long run is ten times as long, and may cost 13 times as much processor
 time and peak memory. The exit status is 1 if it costs more, or if it ends early and so shows nothing.
+docs/development/measurements.md names the cases that are known to grow faster.
 """
 
 import fnmatch
