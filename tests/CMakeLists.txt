@@ -70,8 +70,9 @@ function(faultline_discover_tests target label)
   if(FAULTLINE_SANITIZER_TESTS)  # they are unoptimised, and so some fifty times as slow
     set(timeout 1200)
   endif()
-  gtest_discover_tests(${target} DISCOVERY_TIMEOUT 60 PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT ${timeout}
-    LABELS ${label})
+  # A printed parameter is often a dump of bytes, with addresses, and so no part of a test's name.
+  gtest_discover_tests(${target} NO_PRETTY_VALUES DISCOVERY_TIMEOUT 60
+    PROPERTIES ENVIRONMENT "RC_PARAMS=seed=20260101" TIMEOUT ${timeout} LABELS ${label})
 endfunction()
 
 if(FAULTLINE_SANITIZER_TESTS)
@@ -177,6 +178,9 @@ set_tests_properties(example example.crashes example.messages PROPERTIES LABELS 
 add_test(NAME bootstrap COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/bootstrap.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(bootstrap PROPERTIES TIMEOUT 120)
 
+add_test(NAME other_abseil COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/other_abseil.sh ${CMAKE_BINARY_DIR} ${absl_DIR})
+set_tests_properties(other_abseil PROPERTIES LABELS slow)
+
 add_test(NAME embedding COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/embedding.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(embedding PROPERTIES LABELS slow)
 
@@ -189,6 +193,11 @@ set_tests_properties(seeds.measured PROPERTIES TIMEOUT 1800 LABELS searches)
 foreach(name accounts service known_outages)
   add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/properties/${name}.py ${FAULTLINE_PROGRAM} --seed 1)
   set_tests_properties(${name} PROPERTIES TIMEOUT 300 LABELS slow)
+endforeach()
+
+foreach(name used_folders merge_sequences)
+  add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/properties/${name}.py ${FAULTLINE_PROGRAM})
+  set_tests_properties(${name} PROPERTIES TIMEOUT 600 LABELS slow)
 endforeach()
 
 # A seeded share of the long run.

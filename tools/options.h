@@ -106,6 +106,7 @@ struct FuzzOptions {
   bool packs = false;                 // each finding of programs also gets a pack
   bool requires_assertions = false;
   std::optional<std::uint32_t> max_undecided{};  // none: kUsualMaxUndecided
+  bool gives_verdict = true;                     // false: a later merge judges the runs
 };
 
 // One run of a scenario, and a question about it.

@@ -84,6 +84,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "tools/fuzzing/fuzz.cc": "violations by programs are confirmed and counted by symptom, and get no ablation",
     "tools/fuzzing/fuzz_report.cc": "programs have no parameters to cover, and no handler to debug",
     "tools/fuzzing/fuzz_results.cc": "it adds up the assertions and unsupported calls of programs",
+    "tools/fuzzing/latest_campaigns.cc": "the fingerprint of a build also covers the files of programs",
     "tools/fuzzing/read_files.cc": "only programs read real files",
     "tools/pictures/pipeline_data.cc": "the page says that the inside of programs is unknown",
     "tools/findings/symptom.cc": "a symptom names the program in place of a protocol",

@@ -9,6 +9,8 @@
 #include <cstdio>
 #include <cstdlib>
 #include <filesystem>
+#include <optional>
+#include <set>
 
 #include "absl/strings/match.h"
 #include "protocols/core/check.h"
@@ -20,6 +22,7 @@
 #include "tools/commands/campaign_engines.h"
 #include "tools/commands/command.h"
 #include "tools/experiments/casting.h"
+#include "tools/fuzzing/corpus.h"
 #include "tools/support/exit_code.h"
 
 namespace tools::engines {
@@ -30,6 +33,7 @@ struct Options {
   Fleet fleet;
   bool submit = false;
   FuzzOptions fuzz;
+  MergeOptions merge;
 };
 
 absl::Status Want(const std::string& option, const std::string& want, const std::string& typed) {
@@ -85,6 +89,8 @@ absl::Status CheckEngine(const Options& options) {
   if (!fleet.image.empty() && slurm) return refuse("--image: only for kubernetes and github");
   if (!fleet.claim.empty() && !kubernetes) return refuse("--claim: only for kubernetes");
   if (!fleet.setup.empty() && !github) return refuse("--setup: only for github");
+  if (options.merge.fails_on_changes && options.merge.baseline.empty())
+    return refuse("--fail-on-changes: want --baseline too");
   if (kubernetes && (fleet.image.empty() || fleet.claim.empty()))
     return refuse("kubernetes needs --image, which has the program, and --claim, a volume that all pods can write");
   if (github && fleet.image.empty() && fleet.setup.empty())
@@ -111,6 +117,34 @@ absl::Status CheckTargets(const FuzzOptions& fuzz, Fleet& fleet) {
   return absl::OkStatus();
 }
 
+// The first seed of a corpus. Unset: it cannot be read here, or its campaigns begin with different seeds.
+std::optional<std::uint64_t> FirstSeedOf(const std::string& folder) {
+  const absl::StatusOr<Corpus> corpus = Corpus::Read(folder);
+  std::set<std::uint64_t> seeds;
+  for (const auto& [name, results] : corpus.ok() ? corpus->ReadableResults() : Corpus::NamedResults())
+    seeds.insert(results.first_seed);
+  return seeds.size() == 1 ? std::optional(*seeds.begin()) : std::nullopt;
+}
+
+// Only runs with equal seeds are compared, but a workflow for GitHub takes new seeds each night.
+absl::Status ChooseSeeds(const Options& options, Fleet& fleet) {
+  if (fleet.seeded || options.merge.baseline.empty()) return absl::OkStatus();
+  const bool is_nightly = options.engine == "github";
+  if (!options.merge.fails_on_changes) {
+    if (is_nightly) PrintNote("--baseline: each night has new seeds, so no counter is compared; --seed fixes them");
+    return absl::OkStatus();
+  }
+  const std::optional<std::uint64_t> seed = FirstSeedOf(options.merge.baseline);
+  if (!seed && is_nightly) {
+    return absl::InvalidArgumentError("--fail-on-changes: only runs with the baseline's seeds are compared, and " +
+                                      scenarios::Printable(options.merge.baseline) +
+                                      " does not tell them; give its first seed with --seed");
+  }
+  if (seed) fleet.fuzz.insert(fleet.fuzz.end(), {"--seed", std::to_string(*seed)});
+  fleet.seeded = seed.has_value();
+  return absl::OkStatus();
+}
+
 int Submit(const std::string& script) {
   const int status = std::system(script.c_str());
   if (status == 0) return kAsExpected;
@@ -123,6 +157,7 @@ int Submit(const std::string& script) {
 int Execute(const Options& options) {
   Fleet fleet = options.fleet;
   if (const absl::Status checked = CheckTargets(options.fuzz, fleet); !checked.ok()) return PrintErrors(checked);
+  if (const absl::Status chosen = ChooseSeeds(options, fleet); !chosen.ok()) return PrintErrors(chosen);
   if (options.engine == "github" && options.fleet.duration > std::chrono::hours(6) - kReserve) {
     PrintNote("--for: GitHub ends a job after 6h, including set-up and shrinking; use more --shards and less time");
   }
@@ -176,8 +211,8 @@ absl::Status Retype(const Command& other, bool (*wanted)(const std::string&), st
 // The other options of `fuzz` are set for each shard, or concern the output of one process.
 bool IsSharedByShards(const std::string& argument) {
   return !absl::StrContains(
-      " --jobs --shard --corpus --max-violations --keep-going --violations-exit --junit --format --quiet --verbose "
-      "--color --progress --require-assertions ",
+      " --jobs --shard --corpus --max-violations --keep-going --violations-exit --no-verdict --junit --format "
+      "--quiet --verbose --color --progress --require-assertions ",
       " " + argument + " ");
 }
 
@@ -222,7 +257,8 @@ void DescribeCampaign(Command& command) {
     status.Update(Retype(merge, IsChoiceOfMerge, fleet.merge));
     status.Update(fuzz.Complete());
     if (scenarios::ProgramsAreAllowed()) fleet.merge.emplace_back("--allow-programs");
-    fleet.sightings = std::get<MergeOptions>(merge.ToInvocation()).sightings;
+    options.merge = std::get<MergeOptions>(merge.ToInvocation());
+    fleet.sightings = options.merge.sightings;
     status.Update(CheckEngine(options));
     status.Update(CheckNames(options));
     status.Update(ChooseProgram(program, options));
@@ -237,8 +273,10 @@ void DescribeCampaign(Command& command) {
     return status;
   });
   command.SetFooter(
-      "Each shard runs `faultline fuzz` with these arguments and --keep-going. The merge runs however the shards\n"
-      "ended. It exits with 0 if nothing was found, 1 after violations, and 2 if a shard is missing or unfinished.\n"
+      "Each shard runs `faultline fuzz` with these arguments, --keep-going and --no-verdict. The merge runs however\n"
+      "the shards ended, and gives the verdict: 0 if nothing was found, 1 after violations, and 2 if a shard is "
+      "missing\n"
+      "or unfinished.\n"
       "Examples:\n"
       "  faultline campaign slurm --shards 100 --for 10m --submit\n"
       "  faultline campaign kubernetes --runs 1000000 --image registry.example/faultline:1 --claim corpora\n"

@@ -53,7 +53,7 @@ spec:
       - action: Ignore  # an eviction does not count as an attempt
         onPodConditions: [{type: DisruptionTarget, status: 'True'}]
       - action: FailIndex  # another attempt would end in the same way
-        onExitCodes: {containerName: fuzz, operator: In, values: [2, 3, 4, 70]}
+        onExitCodes: {containerName: fuzz, operator: In, values: [3, 4, 70]}
   template:
     spec:
       restartPolicy: Never
@@ -173,8 +173,8 @@ std::string Words(const std::vector<std::string>& words) {
 
 // `index` is the variable that holds the shard's number. `exec` lets the engine's signals reach the program.
 std::string FuzzLine(const Fleet& fleet, const std::string& folder, const std::string& index) {
-  return "exec " + fleet.program + " fuzz" + Words(fleet.fuzz) + " --keep-going --violations-exit 0 --shard \"$" +
-         index + "/" + std::to_string(fleet.shards) + "\" --corpus \"" + folder + "/shard-$" + index + "\"";
+  return "exec " + fleet.program + " fuzz" + Words(fleet.fuzz) + " --keep-going --no-verdict --shard \"$" + index +
+         "/" + std::to_string(fleet.shards) + "\" --corpus \"" + folder + "/shard-$" + index + "\"";
 }
 
 // It must end the line of `fuzz`.

@@ -1,7 +1,7 @@
 // Engines: the text that makes Slurm, Kubernetes or GitHub Actions run the shards of a fuzz campaign and merge them.
 //
-// All engines run the same two command lines. A shard succeeds even if it finds violations, so no engine repeats it.
-// The merge runs however the shards ended, and its exit code is the verdict of the campaign.
+// All engines run the same two command lines. A shard succeeds whatever its runs show, so no engine repeats it or
+// calls the campaign failed. The merge runs however the shards ended, and its exit code is the verdict of the campaign.
 #pragma once
 
 #include <chrono>

@@ -21,6 +21,7 @@
 #include "tools/findings/packing.h"
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_report.h"
+#include "tools/fuzzing/latest_campaigns.h"
 #include "tools/fuzzing/read_files.h"
 #include "tools/fuzzing/untried.h"
 #include "tools/pictures/page.h"
@@ -181,6 +182,18 @@ std::string FingerprintOfBuild(const FuzzPlan& plan) {
   return core::ToHex(core::FingerprintOf(hashes));
 }
 
+// As MakePlan chooses them, but without loading any.
+std::vector<std::string> TypedScenarios(const FuzzOptions& options) {
+  if (options.scenarios.empty()) return {"swarm"};
+  return options.scenarios == std::vector<std::string>{"all"} ? scenarios::ShippedScenarios() : options.scenarios;
+}
+
+std::optional<std::string> WordsOfTarget(const CampaignCounters::Target& typed) {
+  absl::StatusOr<FuzzTarget> target = MakeTarget(typed.scenario, typed.protocol, typed.sets);
+  if (!target.ok()) return std::nullopt;
+  return Nothing({.targets = {*std::move(target)}}, "", "").targets.front();
+}
+
 class FuzzSession {
  public:
   FuzzSession(const FuzzOptions& options, FuzzPlan plan, Corpus corpus)
@@ -195,6 +208,8 @@ class FuzzSession {
  private:
   absl::Status Resume();
   absl::Status BeginCounters();
+  absl::Status BeginResults();
+  absl::Status EndResults();
   bool TimeIsUp() const;
   bool Goes() const;
   std::uint64_t Until() const;
@@ -271,6 +286,29 @@ absl::Status FuzzSession::BeginCounters() {
   for (const FuzzTarget& target : plan_.targets)
     counters.targets.push_back({target.name(), target.typed_scenario, target.typed_protocol, options_.sets});
   return corpus_.WriteCounters(plan_.Name(), std::move(counters), counters_);
+}
+
+// The outdated results go last, so that a kill leaves a mixture, which `merge` refuses.
+absl::Status FuzzSession::BeginResults() {
+  results_.shares.front().unfinished = true;
+  if (absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return saved;
+  const Workplace here{WordsOfTarget, ReadFiles::HasChanged};
+  return ReplaceOutdated(corpus_, plan_.Name(), results_, {}, &here);
+}
+
+absl::Status FuzzSession::EndResults() {
+  ShardProgress& share = results_.shares.front();
+  share.unfinished = StopRequested();
+  results_.stopped_at_violation =
+      !share.unfinished && !TimeIsUp() && !(options_.runs && share.First() >= *options_.runs);
+  std::vector<std::string> folders;
+  for (const FuzzTarget& target : plan_.targets) {
+    const scenarios::LoadedScenario& scenario = target.experiment.scenario;
+    if (scenario.plan.programs && !scenario.origin.built_in) folders.push_back(scenario.origin.folder);
+  }
+  results_.sources = read_files_.SourcesBelow(std::move(folders));
+  if (absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return saved;
+  return share.unfinished ? absl::OkStatus() : corpus_.WriteInputs(plan_.Name(), "");
 }
 
 void FuzzSession::Hear(const FuzzTarget& target, const sim::Report& report) {
@@ -419,8 +457,7 @@ int FuzzSession::Run() {
   CatchInterrupts();
   if (const absl::Status resumed = Resume(); !resumed.ok()) return PrintErrors(resumed);
   if (const absl::Status begun = BeginCounters(); !begun.ok()) return PrintErrors(begun);
-  results_.shares.front().unfinished = true;
-  if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
+  if (const absl::Status begun = BeginResults(); !begun.ok()) return PrintErrors(begun);
   const FuzzCallbacks callbacks{
       [this] { return TimeIsUp(); },
       [this](std::uint64_t made) { ShowProgress(made); },
@@ -445,15 +482,12 @@ int FuzzSession::Run() {
     if (const absl::Status written = WriteStats(); !written.ok()) return PrintErrors(written);
   }
   progress_.Clear();
-  results_.shares.front().unfinished = StopRequested();
-  if (const absl::Status saved = corpus_.WriteResults(plan_.Name(), results_); !saved.ok()) return PrintErrors(saved);
-  if (const absl::Status removed = StopRequested() ? absl::OkStatus() : corpus_.WriteInputs(plan_.Name(), "");
-      !removed.ok())
-    return PrintErrors(removed);
+  if (const absl::Status ended = EndResults(); !ended.ok()) return PrintErrors(ended);
   int at_least = kAsExpected;
   if (options_.packs) at_least = Worse(at_least, PackFindings());
   if (options_.requires_assertions) at_least = Worse(at_least, RequireAssertions(results_.assertions));
   const int code = Conclude(Worse(CodeOf(results_), at_least));
+  if (!options_.gives_verdict && (code == kUnexpected || code == kInconclusive)) return kAsExpected;
   return code == kUnexpected && !options_.violations_fail ? Worse(CodeWithoutViolations(results_), at_least) : code;
 }
 
@@ -545,6 +579,8 @@ std::vector<TestCase> FuzzSession::TestCases() const {
 }  // namespace
 
 int FuzzCommand(const FuzzOptions& given) {
+  if (const absl::Status marked = AwaitNewResults(given.corpus, TypedScenarios(given)); !marked.ok())
+    return PrintErrors(marked);
   absl::StatusOr<FuzzPlan> plan = MakePlan(given);
   if (!plan.ok()) return PrintErrors(plan.status());
   const std::string* last = nullptr;
@@ -643,8 +679,10 @@ void DescribeFuzz(Command& command) {
   auto& keep_going = command.Variable<bool>();
   command.Add("--keep-going", keep_going, "do not stop at violations").Excludes({"--max-violations"});
   auto& violations_exit = command.Variable<std::string>();
-  command.Add("--violations-exit", violations_exit, "the exit status after violations; 0 suits a shard (default: 1)")
-      .OneOf({"0", "1"});
+  command.Add("--violations-exit", violations_exit, "the exit status after violations (default: 1)").OneOf({"0", "1"});
+  auto& no_verdict = command.Variable<bool>();
+  command.Add("--no-verdict", no_verdict, "exit with 0 in place of 1 and 2; for a shard, which `merge` will judge")
+      .Excludes({"--violations-exit"});
   auto& shrink_events = command.Variable<std::optional<std::uint64_t>>();
   command.AddCount(
       "--shrink-events", shrink_events,
@@ -664,6 +702,7 @@ void DescribeFuzz(Command& command) {
     options.default_shrink_events = !shrink_events;
     options.shrink_events = no_shrink ? 0 : shrink_events.value_or(options.shrink_events);
     options.violations_fail = violations_exit != "0";
+    options.gives_verdict = !no_verdict;
     options.default_runs = !options.runs && !options.for_ && !options.seeds_each;
     if (options.default_runs) options.runs = kDefaultRuns;
     return absl::OkStatus();
@@ -704,6 +743,7 @@ std::string CommandLine(const FuzzOptions& options) {
   if (options.requires_assertions) line += " --require-assertions";
   if (options.packs) line += " --pack";
   if (!options.violations_fail) line += " --violations-exit 0";
+  if (!options.gives_verdict) line += " --no-verdict";
   // These options must be repeated too: other values would make it a different campaign.
   const FuzzOptions usual;
   if (options.repeat_permille != usual.repeat_permille)

@@ -1,9 +1,12 @@
 // merge: joins the corpora of shards. The result does not depend on their order. Merging all shards gives the same
 // bytes as an unsharded campaign. Given a single corpus, the command only prints its results.
+//
+// It first asks what the folders hold: the latest campaign of each scenario, by one build, finished, with enough runs.
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <ctime>
+#include <deque>
 #include <filesystem>
 #include <fstream>
 #include <map>
@@ -16,6 +19,7 @@
 #include "tools/fuzzing/changes_report.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_report.h"
+#include "tools/fuzzing/latest_campaigns.h"
 #include "tools/fuzzing/review_page.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/suggestion.h"
@@ -25,9 +29,6 @@
 
 namespace tools {
 namespace {
-
-// "0123456789abcdef" of "0123456789abcdef-2-of-5".
-std::string CampaignOf(const std::string& name) { return name.substr(0, name.find('-')); }
 
 // The corpus to copy a cause from: the one whose run with that cause has the lowest number.
 struct Source {
@@ -46,22 +47,23 @@ bool GoesFurther(const FuzzResults& kept, const FuzzResults& merged) {
 
 class Merge {
  public:
-  absl::Status Take(const Corpus& corpus) {
-    const auto all = corpus.AllResults();
-    if (!all.ok()) return all.status();
-    for (const auto& [name, results] : *all) {
-      if (const absl::Status taken = Take(CampaignOf(name), results); !taken.ok()) {
+  absl::Status Take(const Corpus& given, const Corpus::NamedResults& all) {
+    const Corpus& corpus = corpora_.emplace_back(given);
+    for (const std::string& name : corpus.ReplacedNames()) replaced_.insert(CampaignOfShard(name));
+    for (const auto& [name, results] : all) {
+      if (const absl::Status taken = Take(CampaignOfShard(name), results); !taken.ok()) {
         return absl::InvalidArgumentError(corpus.folder() + ": " + std::string(taken.message()));
       }
-      files_of_counters_[CampaignOf(name)].push_back(corpus.CountersPath(name));
-      std::vector<ShardProgress>& shares = shares_[CampaignOf(name)];
+      if (absl::Status added = mixture_.Add(corpus, name, results); !added.ok()) return added;
+      files_of_counters_[CampaignOfShard(name)].push_back(corpus.CountersPath(name));
+      std::vector<ShardProgress>& shares = shares_[CampaignOfShard(name)];
       shares.insert(shares.end(), results.shares.begin(), results.shares.end());
       for (const auto& [run, finding] : results.findings) {
-        Source& source = found_[{CampaignOf(name), run}];
+        Source& source = found_[{CampaignOfShard(name), run}];
         source = {&corpus, finding};
       }
       for (const auto& [target, total] : results.demands) {
-        for (const auto& [run, first] : total.first_undecided) undecided_[{CampaignOf(name), run}] = &corpus;
+        for (const auto& [run, first] : total.first_undecided) undecided_[{CampaignOfShard(name), run}] = &corpus;
       }
     }
     return absl::OkStatus();
@@ -73,7 +75,7 @@ class Merge {
     const auto there = out.AllResults();
     if (!there.ok()) return there.status();
     for (const auto& [name, kept] : *there) {
-      const auto merged = campaigns_.find(CampaignOf(name));
+      const auto merged = campaigns_.find(CampaignOfShard(name));
       if (merged == campaigns_.end()) continue;
       if (NameOf(merged->first, merged->second) != name) {
         return absl::InvalidArgumentError(out.folder() + ": has another part of this campaign, " + name +
@@ -106,7 +108,7 @@ class Merge {
       if (absl::Status saved = WriteCounters(out, campaign); !saved.ok()) return saved;
       if (const absl::Status saved = out.WriteResults(NameOf(campaign, results), results); !saved.ok()) return saved;
     }
-    return absl::OkStatus();
+    return ReplaceEarlierMerges(out);
   }
 
   // Only a comparison and a new corpus need them.
@@ -125,6 +127,10 @@ class Merge {
   }
 
   const std::map<std::string, FuzzResults>& campaigns() const { return campaigns_; }
+  [[nodiscard]] const MixtureCheck& mixture() const { return mixture_; }
+  [[nodiscard]] std::size_t CountReplaced() const {
+    return std::ranges::count_if(replaced_, [this](const std::string& name) { return !campaigns_.contains(name); });
+  }
   // The shards as they were read, before Join made them one.
   const std::vector<ShardProgress>& SharesOf(const std::string& campaign) const { return shares_.at(campaign); }
   bool Found(const std::string& cause) const {
@@ -146,6 +152,18 @@ class Merge {
     return absl::OkStatus();
   }
 
+  [[nodiscard]] absl::Status ReplaceEarlierMerges(const Corpus& out) const {
+    std::set<std::string> written;
+    for (const auto& [campaign, results] : campaigns_) written.insert(NameOf(campaign, results));
+    absl::Status status;
+    for (const auto& [campaign, results] : campaigns_)
+      status.Update(ReplaceOutdated(out, NameOf(campaign, results), results, written, nullptr));
+    for (const auto& [name, results] : out.ReadableResults()) {
+      if (!written.contains(name) && replaced_.contains(CampaignOfShard(name))) status.Update(out.SetAside(name));
+    }
+    return status;
+  }
+
   [[nodiscard]] absl::Status WriteCounters(const Corpus& out, const std::string& campaign) const {
     const std::string name = NameOf(campaign, campaigns_.at(campaign));
     if (CounterFile file; !CountersOf(campaign).targets.empty())
@@ -165,6 +183,9 @@ class Merge {
     return campaign + list + "-of-" + std::to_string(results.shares.front().of);
   }
 
+  std::deque<Corpus> corpora_;
+  MixtureCheck mixture_;
+  std::set<std::string> replaced_;  // the campaigns that were set aside in those corpora
   std::map<std::string, FuzzResults> campaigns_;
   std::map<std::string, std::vector<ShardProgress>> shares_;
   std::map<std::string, std::vector<std::string>> files_of_counters_;
@@ -173,32 +194,73 @@ class Merge {
   std::map<std::pair<std::string, std::uint64_t>, const Corpus*> undecided_;
 };
 
+// Returns whether a folder was left out, or has no results.
+absl::StatusOr<bool> TakeAll(const std::vector<std::string>& folders, const MergeOptions& options, Merge& merge) {
+  bool absent = false;
+  for (const std::string& folder : folders) {
+    const absl::StatusOr<Corpus> corpus = Corpus::Read(folder);
+    const absl::StatusOr<Corpus::NamedResults> all = corpus.ok() ? corpus->AllResults() : Corpus::NamedResults();
+    if (!all.ok()) return all.status();
+    absl::StatusOr<std::string> why =
+        corpus.ok() ? WhyOutOfDate(*corpus, *all) : std::string(corpus.status().message());
+    if (!why.ok()) return why.status();
+    if (!why->empty() && !options.all_shards) return absl::InvalidArgumentError(*why);
+    if (why->empty() && all->empty() && folders.size() > 1) why = folder + ": no *.results files";
+    if (!why->empty()) {
+      PrintNote("left out: " + *why);
+      absent = true;
+    } else if (absl::Status taken = merge.Take(*corpus, *all); !taken.ok()) {
+      return taken;
+    }
+  }
+  if (absl::Status checked = merge.mixture().Finish(); !checked.ok()) return checked;
+  if (const std::string note = merge.mixture().NoteOnBuilds(); !note.empty()) PrintNote(note);
+  if (const std::size_t replaced = merge.CountReplaced(); replaced > 0)
+    PrintNote("not counted: " + Count(replaced, "earlier campaign") + " of these scenarios; the seed files remain");
+  return absent;
+}
+
 absl::StatusOr<std::optional<Baseline>> ReadBaseline(const std::string& folder) {
   if (folder.empty()) return std::nullopt;
   const absl::StatusOr<Corpus> corpus = Corpus::Read(folder);
+  const auto refuse = [](const absl::Status& status) {
+    return absl::InvalidArgumentError("--baseline " + std::string(status.message()));
+  };
   const auto all = corpus.ok() ? corpus->AllResults() : corpus.status();
-  if (!all.ok()) return absl::InvalidArgumentError("--baseline " + std::string(all.status().message()));
+  if (!all.ok()) return refuse(all.status());
   if (all->empty())
     return absl::InvalidArgumentError("--baseline " + scenarios::Printable(folder) + ": no *.results files");
+  const absl::StatusOr<std::string> why = WhyOutOfDate(*corpus, *all);
+  if (!why.ok()) return refuse(why.status());
+  if (!why->empty()) return refuse(absl::InvalidArgumentError(*why));
   Baseline baseline;
+  MixtureCheck mixture;
+  std::map<std::string, std::vector<ShardProgress>> shares;  // by campaign
   for (const auto& [name, results] : *all) {
+    const std::string campaign = CampaignOfShard(name);
     baseline.missed += results.missed;
     for (const auto& [run, finding] : results.findings) baseline.causes.insert(finding.cause);
-    if (const absl::Status read = ReadCounters(corpus->CountersPath(name), baseline.counters[CampaignOf(name)]);
-        !read.ok())
-      return absl::InvalidArgumentError("--baseline " + std::string(read.message()));
+    shares[campaign].insert(shares[campaign].end(), results.shares.begin(), results.shares.end());
+    absl::Status read = mixture.Add(*corpus, name, results);
+    read.Update(ReadCounters(corpus->CountersPath(name), baseline.counters[campaign]));
+    if (!read.ok()) return refuse(read);
   }
+  if (const absl::Status checked = mixture.Finish(); !checked.ok()) return refuse(checked);
+  for (const auto& [campaign, all_shares] : shares) baseline.is_partial |= !RollOf(all_shares).complete();
   return baseline;
 }
 
-// An edited scenario gives the campaign another name. It is then compared with the one that shares most runs with it.
+// An edited scenario gives the campaign another name. Its runs are then paired with those of any campaign, and first
+// with those that had the same arguments.
 BuildChanges ChangesSince(const Baseline& baseline, const std::string& campaign, const CampaignCounters& counters) {
-  BuildChanges best{.campaign_has_counters = !counters.targets.empty()};
+  std::vector<const CampaignCounters*> earlier;
   for (const auto& [name, before] : baseline.counters) {
-    if (name != campaign && baseline.counters.contains(campaign)) continue;
-    BuildChanges found = ChangesBetween(before, counters);
-    if (found.pairs > best.pairs || !best.baseline_has_counters) best = std::move(found);
+    if (name == campaign || !baseline.counters.contains(campaign)) earlier.push_back(&before);
   }
+  std::ranges::stable_partition(earlier, [&](const CampaignCounters* before) {
+    return std::ranges::find_first_of(before->targets, counters.targets) != before->targets.end();
+  });
+  BuildChanges best = ChangesBetween(earlier, counters);
   for (std::vector<CounterChange>* list : {&best.changes, &best.activity}) {
     for (CounterChange& change : *list) {
       RunOptions run;
@@ -225,7 +287,7 @@ std::vector<Review> ReviewsOf(const Merge& merge, const MergeOptions& options,
 
 // Shards with a time limit finish at different runs, which --all-shards accepts.
 bool HasHoles(const Review& review, const MergeOptions& options) {
-  return options.all_shards ? !review.roll.complete() : review.results->shares.front().of != 1;
+  return !review.roll.complete() || (!options.all_shards && review.results->shares.front().of != 1);
 }
 
 // Builds that were not compared may differ.
@@ -246,6 +308,7 @@ int CodeOfMerge(const std::vector<Review>& reviews, const MergeOptions& options,
     // A baseline or a canary may excuse a failed run, so the review decides about those.
     const CampaignVerdict verdict = JudgeCampaign(review.results->demands, review.results->max_undecided);
     code = Worse(code, holes ? kInconclusive : verdict.code_without_failures);
+    if (!review.omissions.empty()) code = Worse(code, kInconclusive);
     if (review.failed || (verdict.lacks_violation && !holes)) code = Worse(code, kUnexpected);
   }
   return code;
@@ -258,7 +321,7 @@ void Say(const std::vector<Review>& reviews, const MergeOptions& options) {
       Print(FuzzJson(*review.results, [&](FieldWriter& out) { WriteReview(out, review); }));
       continue;
     }
-    if (!review.roll.complete() || HasHoles(review, options)) Print(RollText(review.roll));
+    if (HasHoles(review, options)) Print(RollText(review.roll));
     const auto repeat = [&](const std::string& /*target*/, std::uint64_t run, std::uint64_t /*seed*/) {
       const absl::StatusOr<Corpus> out = Corpus::Read(options.out);
       return out.ok() ? Suggest("replay") + " " + ShellQuoted(out->UndecidedPath(review.campaign, run)) : "";
@@ -267,6 +330,19 @@ void Say(const std::vector<Review>& reviews, const MergeOptions& options) {
     if (review.changes) Print(ChangesText(*review.changes, options.output.verbose));
   }
   if (reviews.empty()) Print("no *.results files in these folders\n");
+}
+
+// A baseline may have more scenarios on purpose, so this changes no verdict.
+void NoteDroppedTargets(const Baseline& baseline, const Merge& merge) {
+  std::set<std::string> dropped;
+  for (const auto& [campaign, counters] : baseline.counters) {
+    for (const CampaignCounters::Target& target : counters.targets) dropped.insert(target.name);
+  }
+  for (const auto& [campaign, results] : merge.campaigns()) {
+    for (const std::string& words : results.targets) dropped.erase(words.substr(0, words.rfind(' ')));
+  }
+  if (!dropped.empty())
+    PrintNote("only the baseline has " + Count(dropped.size(), "target") + ", first " + *dropped.begin());
 }
 
 // GitHub Actions shows what a step appends to this file on the page of its run.
@@ -303,22 +379,9 @@ int MergeCommand(const MergeOptions& options) {
   const absl::StatusOr<std::optional<Baseline>> baseline = ReadBaseline(options.baseline);
   if (!baseline.ok()) return PrintErrors(baseline.status());
   const bool reads_only = options.in.empty();
-  std::vector<Corpus> corpora;
-  bool absent = false;
-  for (const std::string& folder : reads_only ? std::vector{options.out} : options.in) {
-    absl::StatusOr<Corpus> corpus = Corpus::Read(folder);
-    if (corpus.ok()) {
-      corpora.push_back(*std::move(corpus));
-      continue;
-    }
-    if (!options.all_shards) return PrintErrors(corpus.status());
-    std::fprintf(stderr, "note: left out: %s\n", std::string(corpus.status().message()).c_str());
-    absent = true;
-  }
   Merge merge;
-  for (const Corpus& corpus : corpora) {
-    if (const absl::Status taken = merge.Take(corpus); !taken.ok()) return PrintErrors(taken);
-  }
+  const absl::StatusOr<bool> absent = TakeAll(reads_only ? std::vector{options.out} : options.in, options, merge);
+  if (!absent.ok()) return PrintErrors(absent.status());
   if (const absl::Status read = reads_only && !*baseline ? absl::OkStatus() : merge.ReadAllCounters(); !read.ok())
     return PrintErrors(read);
   if (!reads_only) {
@@ -329,7 +392,8 @@ int MergeCommand(const MergeOptions& options) {
   }
   if (options.max_undecided) merge.AllowUndecided({*options.max_undecided});
   const std::vector<Review> reviews = ReviewsOf(merge, options, *baseline);
-  const int code = CodeOfMerge(reviews, options, absent);
+  const int code = CodeOfMerge(reviews, options, *absent);
+  if (*baseline) NoteDroppedTargets(**baseline, merge);
   Say(reviews, options);
   AddToJobSummary(reviews);
   const absl::Status published = Publish(reviews, options, *std::move(sightings), code);
@@ -350,8 +414,8 @@ void DescribeMerge(Command& command) {
   command.Add("--baseline FOLDER", options.baseline,
               "a corpus from before a change: only other causes are failures, and changed counters are listed");
   command.Add("--fail-on-changes", options.fails_on_changes,
-              "with --baseline: exit with 1 if a counter has changed, activity aside, and with 2 if too few runs were "
-              "compared");
+              "with --baseline: exit with 1 if a counter has changed, activity aside, and with 2 if a scenario "
+              "and protocol had too few runs to compare");
   command.Add("--sightings FILE", options.sightings,
               "a file that records when each cause was seen; it is read and updated");
   command.Add("--require-assertions", options.requires_assertions,
@@ -368,9 +432,9 @@ void DescribeMerge(Command& command) {
     return same ? absl::InvalidArgumentError("--view: want another file than --sightings") : absl::OkStatus();
   });
   command.SetFooter(
-      "Exit status: 0 nothing found, 1 violations or a canary that was not found, 2 a shard is missing,\n"
-      "or the campaign is inconclusive as in `fuzz`, 3 the corpora are not of one campaign,\n"
-      "or OUT has results that would be lost.\n"
+      "Exit status: 0 nothing found, 1 violations or a canary that was not found, 2 a shard is missing or\n"
+      "unfinished, or the campaign has too few runs or is inconclusive as in `fuzz`, 3 the corpora are out of date or\n"
+      "mix builds or versions of a scenario, or OUT has results that would be lost.\n"
       "Examples:\n"
       "  faultline merge all shard-0 shard-1\n"
       "  faultline merge all shard-* --all-shards --sightings sightings.txtpb --view report.html");

@@ -86,6 +86,27 @@ bool HasFigures(const CampaignCounters& counters) {
   return std::ranges::any_of(counters.names, [](const std::string& name) { return name.starts_with(kFigureCounters); });
 }
 
+// The fewest runs in which a counter can pass the test. Fewer than 20 are never enough, since few counters move in all.
+std::uint64_t PairsNeeded(std::uint64_t tests) {
+  constexpr std::uint64_t kFewestPairs = 20;
+  std::uint64_t pairs = kFewestPairs;
+  while (!IsBeyondChance(pairs, 0, std::max<std::uint64_t>(tests, 1))) ++pairs;
+  return pairs;
+}
+
+struct PairsOfTarget {
+  std::uint64_t all = 0, with_other_digests = 0;
+};
+
+void ListUncompared(const CampaignCounters& campaign, const std::vector<PairsOfTarget>& pairs, BuildChanges& found) {
+  for (std::size_t i = 0; i < pairs.size(); ++i) {
+    const CampaignCounters::Target& target = campaign.targets[i];
+    const bool are_too_few = pairs[i].all < found.pairs_needed && pairs[i].with_other_digests > 0 &&
+                             std::ranges::count(found.changes, target, &CounterChange::target) == 0;
+    if (pairs[i].all == 0 || are_too_few) found.uncompared.push_back({target.name, pairs[i].all});
+  }
+}
+
 }  // namespace
 }  // namespace build_changes
 
@@ -112,23 +133,39 @@ bool IsBeyondChance(std::uint64_t rose, std::uint64_t fell, std::uint64_t tests)
 }
 
 BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCounters& campaign) {
-  BuildChanges found{!baseline.targets.empty(), !campaign.targets.empty()};
-  found.baseline_lacks_figures = !build_changes::HasFigures(baseline) && build_changes::HasFigures(campaign);
-  std::map<std::pair<std::string_view, std::uint64_t>, const CampaignCounters::Run*> earlier;
-  for (const auto& [number, run] : baseline.runs) earlier[{baseline.TargetOf(number).name, run.seed}] = &run;
+  return ChangesBetween(std::vector{&baseline}, campaign);
+}
 
+BuildChanges ChangesBetween(const std::vector<const CampaignCounters*>& baselines, const CampaignCounters& campaign) {
+  BuildChanges found{.campaign_has_counters = !campaign.targets.empty()};
+  using Twin = std::pair<const CampaignCounters*, const CampaignCounters::Run*>;
+  std::map<std::pair<std::string_view, std::uint64_t>, Twin> earlier;
+  bool has_figures = false;
+  for (const CampaignCounters* baseline : baselines) {
+    found.baseline_has_counters |= !baseline->targets.empty();
+    has_figures |= build_changes::HasFigures(*baseline);
+    for (const auto& [number, run] : baseline->runs)
+      earlier.try_emplace({baseline->TargetOf(number).name, run.seed}, baseline, &run);
+  }
+  found.baseline_lacks_figures = !has_figures && build_changes::HasFigures(campaign);
+
+  std::vector<build_changes::PairsOfTarget> pairs(campaign.targets.size());
   std::map<std::pair<std::uint64_t, std::string_view>, build_changes::Moves> moves;  // by target and counter
   for (const auto& [number, run] : campaign.runs) {
     const auto twin = earlier.find({campaign.TargetOf(number).name, run.seed});
     if (twin == earlier.end()) continue;
+    const CampaignCounters& baseline = *twin->second.first;
+    const CampaignCounters::Run& earlier_run = *twin->second.second;
     ++found.pairs;
+    ++pairs[number % pairs.size()].all;
+    pairs[number % pairs.size()].with_other_digests += earlier_run.digest != run.digest ? 1 : 0;
     const CampaignCounters::Target& target = campaign.TargetOf(number);
     found.has_other_settings |= std::ranges::count(baseline.targets, target) == 0;
-    found.other_digests += twin->second->digest != run.digest ? 1 : 0;
-    found.other_parameters += twin->second->drawn != run.drawn ? 1 : 0;
+    found.other_digests += earlier_run.digest != run.digest ? 1 : 0;
+    found.other_parameters += earlier_run.drawn != run.drawn ? 1 : 0;
     using Value = std::optional<std::uint64_t>;
     std::map<std::string_view, std::pair<Value, Value>> values;  // before, and now
-    for (const auto& [name, value] : twin->second->values) values[baseline.names[name]].first = value;
+    for (const auto& [name, value] : earlier_run.values) values[baseline.names[name]].first = value;
     for (const auto& [name, value] : run.values) values[campaign.names[name]].second = value;
     for (const auto& [name, value] : values) {
       if (name.starts_with(kFigureCounters) && !(value.first && value.second)) continue;  // see counters.h
@@ -142,6 +179,8 @@ BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCoun
     change.reading = ReadingOfCounter(change.counter);
     (build_changes::IsActivity(change.counter) ? found.activity : found.changes).push_back(std::move(change));
   }
+  found.pairs_needed = build_changes::PairsNeeded(moves.size());
+  build_changes::ListUncompared(campaign, pairs, found);
   std::ranges::stable_sort(found.changes, build_changes::Precedes);
   std::ranges::stable_sort(found.activity, build_changes::IsClearer);
   return found;

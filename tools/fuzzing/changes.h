@@ -45,11 +45,21 @@ struct BuildChanges {
   // and operations of disks.
   std::vector<CounterChange> changes{}, activity{};
 
-  // With fewer than 20 runs, the sign test cannot tell a change from chance, however many counters it has moved.
-  [[nodiscard]] bool HasTooFewRuns() const { return pairs < 20 && other_digests > 0 && changes.empty(); }
+  // The test is made for each target. One whose runs differ, but are too few for any counter to pass the test, may
+  // have changed unseen. So may one without pairs.
+  struct Uncompared {
+    std::string target;
+    std::uint64_t pairs = 0;
+  };
+  std::vector<Uncompared> uncompared{};
+  std::uint64_t pairs_needed = 0;  // of each target
+
+  [[nodiscard]] bool HasTooFewRuns() const { return pairs > 0 && !uncompared.empty() && changes.empty(); }
 };
 
 BuildChanges ChangesBetween(const CampaignCounters& baseline, const CampaignCounters& campaign);
+// A run is paired with one of the first baseline that has its target and seed.
+BuildChanges ChangesBetween(const std::vector<const CampaignCounters*>& baselines, const CampaignCounters& campaign);
 
 // Whether fair coins split this unevenly with a chance below 0.001 / `tests`. It is exact, and needs no floating point.
 bool IsBeyondChance(std::uint64_t rose, std::uint64_t fell, std::uint64_t tests);

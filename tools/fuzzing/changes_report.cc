@@ -61,6 +61,21 @@ std::string VerdictsText(const std::vector<CounterChange>& all) {
                       " better, ", count(CounterChange::Verdict::kChanged), " neither");
 }
 
+void AddUncompared(const BuildChanges& found, std::vector<std::string>& sentences) {
+  constexpr std::size_t kMostNamed = 20;
+  for (std::size_t i = 0; i < std::min(found.uncompared.size(), kMostNamed); ++i) {
+    const auto& [target, pairs] = found.uncompared[i];
+    const std::string why =
+        pairs == 0 ? "the baseline has no run with the same scenario, protocol and seed"
+                   : absl::StrCat("too few runs to show any change: ", pairs, " of at least ", found.pairs_needed);
+    sentences.push_back("not compared: " + scenarios::Printable(target) + "; " + why);
+  }
+  if (found.uncompared.size() > kMostNamed) {
+    sentences.push_back("not compared: " + Count(found.uncompared.size() - kMostNamed, "further target") +
+                        "; see --format json");
+  }
+}
+
 void WriteList(FieldWriter& out, std::string_view key, const std::vector<CounterChange>& all) {
   out.Key(key);
   out.BeginArray();
@@ -97,8 +112,10 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
             " lacks the counters of its runs; `fuzz` keeps them since 0.4.0"};
   }
   if (found.pairs == 0) {
-    return {"not compared: the baseline has no run with the same scenario, protocol and seed",
-            "give both campaigns the same arguments, and spell each scenario's path alike"};
+    std::vector<std::string> sentences;
+    changes_report::AddUncompared(found, sentences);
+    sentences.emplace_back("give both campaigns the same arguments, and spell each scenario's path alike");
+    return sentences;
   }
   std::vector<std::string> sentences{
       absl::StrCat(found.changes.empty() ? "none" : Count(found.changes.size(), "counter"), " in ",
@@ -107,7 +124,7 @@ std::vector<std::string> ComparisonSentences(const BuildChanges& found) {
   if (!found.changes.empty()) sentences.push_back(changes_report::VerdictsText(found.changes));
   if (found.baseline_lacks_figures)
     sentences.emplace_back("the baseline is of an earlier release, so delays and other new figures were not compared");
-  if (found.HasTooFewRuns()) sentences.emplace_back("these are too few runs to show any change");
+  changes_report::AddUncompared(found, sentences);
   if (found.has_other_settings)
     sentences.emplace_back("the baseline had other --set options, which may explain a change");
   if (found.other_parameters > 0) {
@@ -160,6 +177,15 @@ void WriteChanges(FieldWriter& out, const BuildChanges& found) {
   out.Whole("runs", found.pairs);
   out.Whole("other_digests", found.other_digests);
   out.Whole("other_parameters", found.other_parameters);
+  out.Key("not_compared");
+  out.BeginArray();
+  for (const auto& [target, pairs] : found.uncompared) {
+    out.BeginObject();
+    out.Text("target", target);
+    out.Whole("runs", pairs);
+    out.EndObject();
+  }
+  out.EndArray();
   out.EndObject();
   changes_report::WriteList(out, "changes", found.changes);
   changes_report::WriteList(out, "activity", found.activity);

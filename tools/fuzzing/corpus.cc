@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/fingerprint.h"
@@ -117,8 +118,37 @@ absl::StatusOr<FuzzResults> ReadResultsFile(const std::string& path) {
   return ParseFuzzResults(*text, scenarios::Printable(path));
 }
 
+absl::StatusOr<std::vector<fs::path>> FilesOf(const std::string& folder, std::string_view ending) {
+  std::vector<fs::path> files;
+  std::error_code error;
+  for (fs::directory_iterator at(folder, error), end; !error && at != end; at.increment(error)) {
+    if (scenarios::HasEnding(at->path().string(), ending)) files.push_back(at->path());
+  }
+  if (error) return Cannot(folder, "list", error.message());
+  std::ranges::sort(files);
+  return files;
+}
+
+absl::StatusOr<Corpus::NamedResults> ReadAllOf(const std::string& folder, std::string_view ending) {
+  const absl::StatusOr<std::vector<fs::path>> files = FilesOf(folder, ending);
+  if (!files.ok()) return files.status();
+  Corpus::NamedResults all;
+  for (const fs::path& file : *files) {
+    absl::StatusOr<FuzzResults> results = ReadResultsFile(file.string());
+    if (!results.ok()) return results.status();
+    all.emplace_back(file.stem().string(), *std::move(results));
+  }
+  return all;
+}
+
+absl::Status RemoveIfPresent(const std::string& path) {
+  std::error_code error;
+  fs::remove(path, error);
+  return error ? Cannot(path, "remove", error.message()) : absl::OkStatus();
+}
+
 std::string NameOfRun(const std::string& name, std::uint64_t run) {
-  return name.substr(0, name.find('-')) + "-" + std::to_string(run) + ".seed";
+  return CampaignOfShard(name) + "-" + std::to_string(run) + ".seed";
 }
 
 // The files that only some findings have. Those of an earlier finding must not stay beside a new one.
@@ -243,31 +273,59 @@ absl::Status Corpus::PointLatestAt(const std::string& cause) const {
 }
 
 absl::StatusOr<FuzzResults> Corpus::ReadResults(const std::string& name) const {
-  const std::string path = Path("shards/" + name + ".results");
-  if (!Exists(path)) return FuzzResults{};
-  return ReadResultsFile(path);
+  for (const std::string& path : {ResultsPath(name), ReplacedPath(name)}) {
+    if (Exists(path)) return ReadResultsFile(path);
+  }
+  return FuzzResults{};
 }
 
 absl::Status Corpus::WriteResults(const std::string& name, const FuzzResults& results) const {
   const Lock lock(Path(".lock"));
-  return scenarios::WriteFile(Path("shards/" + name + ".results"), PrintFuzzResults(results));
+  absl::Status status = scenarios::WriteFile(ResultsPath(name), PrintFuzzResults(results));
+  if (status.ok()) status = RemoveIfPresent(ReplacedPath(name));
+  return status.ok() ? RemoveIfPresent(MarkPath(name)) : status;
 }
 
-absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> Corpus::AllResults() const {
-  std::vector<fs::path> files;
-  std::error_code error;
-  for (fs::directory_iterator at(Path("shards"), error), end; !error && at != end; at.increment(error)) {
-    if (scenarios::HasEnding(at->path().string(), ".results")) files.push_back(at->path());
-  }
-  if (error) return Cannot(Path("shards"), "list", error.message());
-  std::sort(files.begin(), files.end());
-  std::vector<std::pair<std::string, FuzzResults>> all;
-  for (const fs::path& file : files) {
-    absl::StatusOr<FuzzResults> results = ReadResultsFile(file.string());
-    if (!results.ok()) return results.status();
-    all.emplace_back(file.stem().string(), *std::move(results));
+absl::StatusOr<Corpus::NamedResults> Corpus::AllResults() const { return ReadAllOf(Path("shards"), ".results"); }
+
+Corpus::NamedResults Corpus::ReadableResults() const {
+  NamedResults all;
+  for (const fs::path& file : FilesOf(Path("shards"), ".results").value_or(std::vector<fs::path>())) {
+    if (absl::StatusOr<FuzzResults> results = ReadResultsFile(file.string()); results.ok())
+      all.emplace_back(file.stem().string(), *std::move(results));
   }
   return all;
+}
+
+absl::Status Corpus::SetAside(const std::string& name) const {
+  const Lock lock(Path(".lock"));
+  for (const fs::path& file : FilesOf(Path("shards"), ".results").value_or(std::vector<fs::path>())) {
+    std::error_code error;
+    if (file.stem() == name) fs::rename(file, ReplacedPath(name), error);
+    if (error) return Cannot(file.string(), "rename", error.message());
+  }
+  return RemoveIfPresent(MarkPath(name));
+}
+
+absl::StatusOr<Corpus::NamedResults> Corpus::ReplacedResults() const { return ReadAllOf(Path("shards"), ".replaced"); }
+
+std::vector<std::string> Corpus::ReplacedNames() const {
+  std::vector<std::string> names;
+  for (const fs::path& file : FilesOf(Path("shards"), ".replaced").value_or(std::vector<fs::path>()))
+    names.push_back(file.stem().string());
+  return names;
+}
+
+std::set<std::string> Corpus::Awaited(const std::string& name) const {
+  constexpr std::size_t kMostBytes = std::size_t{1} << 20;
+  return absl::StrSplit(scenarios::ReadBeginning(MarkPath(name), kMostBytes), absl::ByAnyChar("\r\n"),
+                        absl::SkipEmpty());
+}
+
+absl::Status Corpus::SetAwaited(const std::string& name, const std::set<std::string>& awaited) const {
+  const Lock lock(Path(".lock"));
+  if (awaited.empty()) return RemoveIfPresent(MarkPath(name));
+  return scenarios::WriteFile(MarkPath(name), absl::StrJoin(awaited, "\n") + "\n");
 }
 
 absl::Status Corpus::WriteCounters(const std::string& name, CampaignCounters counters, CounterFile& file) const {
@@ -283,16 +341,15 @@ absl::StatusOr<std::string> Corpus::ReadInputs(const std::string& name) const {
 absl::Status Corpus::WriteInputs(const std::string& name, const std::string& text) const {
   const Lock lock(Path(".lock"));
   const std::string path = Path("shards/" + name + ".inputs");
-  if (!text.empty()) return scenarios::WriteFile(path, text);
-  std::error_code error;
-  fs::remove(path, error);
-  return error ? Cannot(path, "remove", error.message()) : absl::OkStatus();
+  return text.empty() ? RemoveIfPresent(path) : scenarios::WriteFile(path, text);
 }
 
 absl::Status Corpus::WriteStats(const std::string& json) const {
   const Lock lock(Path(".lock"));
   return scenarios::WriteFile(Path("stats.json"), json);
 }
+
+bool Corpus::HasStats() const { return Exists(Path("stats.json")); }
 
 absl::Status Corpus::Adopt(const Corpus& other, const ShrunkViolation& finding) const {
   const Lock lock(Path(".lock"));

@@ -6,6 +6,8 @@
 //   shards/<campaign>-0-of-1.results
 //   shards/<campaign>-0-of-1.counters  the numbers in the reports of its runs; it grows by whole lines (counters.h)
 //   shards/<campaign>-0-of-1.inputs  the files that its programs read, until the campaign has ended
+//   shards/<campaign>-0-of-1.replaced  results that a later campaign has outdated (latest_campaigns.h)
+//   shards/<campaign>-0-of-1.suspended its scenarios for which a later `fuzz` has begun, but written no results
 //   undecided/<campaign>-<run>.seed the first undecided runs of each target
 //   unshrunk/<campaign>-<run>.seed  a violation as found, saved before it is shrunk
 //   violations/<invariant>-<cause>/ first.seed  smallest.seed  explain.txt  seen.txt
@@ -15,6 +17,7 @@
 #pragma once
 
 #include <filesystem>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -28,8 +31,13 @@ namespace tools {
 
 inline constexpr const char* kPackOfCause = "smallest.pack";  // only with `fuzz --pack`
 
+// "0123456789abcdef" of "0123456789abcdef-2-of-5".
+inline std::string CampaignOfShard(const std::string& name) { return name.substr(0, name.find('-')); }
+
 class Corpus {
  public:
+  using NamedResults = std::vector<std::pair<std::string, FuzzResults>>;
+
   // Creates the folder if necessary. Fails if the path is not a folder or cannot be written.
   static absl::StatusOr<Corpus> Open(const std::string& folder);
 
@@ -58,11 +66,23 @@ class Corpus {
                                            const scenarios::SeedFile& file) const;
   [[nodiscard]] absl::Status AdoptUndecided(const Corpus& other, const std::string& name, std::uint64_t run) const;
 
-  // The results so far of the campaign with this name; empty results if it has no file.
+  // The results so far of the campaign with this name, even if they were set aside; empty results if it has no file.
   absl::StatusOr<FuzzResults> ReadResults(const std::string& name) const;
   absl::Status WriteResults(const std::string& name, const FuzzResults& results) const;
-  // The results of all campaigns, by name.
-  absl::StatusOr<std::vector<std::pair<std::string, FuzzResults>>> AllResults() const;
+  // The results of all campaigns that were not set aside, by name.
+  absl::StatusOr<NamedResults> AllResults() const;
+  // Likewise, without the files that are damaged or of a later release.
+  [[nodiscard]] NamedResults ReadableResults() const;
+  [[nodiscard]] std::string ResultsPath(const std::string& name) const { return Path("shards/" + name + ".results"); }
+
+  // Results that are set aside no longer count. WriteResults undoes this.
+  [[nodiscard]] absl::Status SetAside(const std::string& name) const;
+  [[nodiscard]] absl::StatusOr<NamedResults> ReplacedResults() const;
+  [[nodiscard]] std::vector<std::string> ReplacedNames() const;
+  [[nodiscard]] std::string ReplacedPath(const std::string& name) const { return Path("shards/" + name + ".replaced"); }
+  // The scenarios of these results for which newer ones are due. WriteResults and SetAside clear the list.
+  [[nodiscard]] std::set<std::string> Awaited(const std::string& name) const;
+  [[nodiscard]] absl::Status SetAwaited(const std::string& name, const std::set<std::string>& awaited) const;
 
   [[nodiscard]] std::string CountersPath(const std::string& name) const { return Path("shards/" + name + ".counters"); }
   // Replaces a campaign's counters, and lets `file` add to them.
@@ -73,6 +93,8 @@ class Corpus {
   [[nodiscard]] absl::Status WriteInputs(const std::string& name, const std::string& text) const;
 
   absl::Status WriteStats(const std::string& json) const;
+  // Only `fuzz` writes them.
+  [[nodiscard]] bool HasStats() const;
   // Copies a cause from another corpus.
   absl::Status Adopt(const Corpus& other, const ShrunkViolation& finding) const;
   // Records another run that led to a stored cause.
@@ -84,6 +106,7 @@ class Corpus {
   explicit Corpus(std::string folder) : folder_(std::move(folder)) {}
 
   std::string Path(const std::string& name) const { return (std::filesystem::path(folder_) / name).string(); }
+  [[nodiscard]] std::string MarkPath(const std::string& name) const { return Path("shards/" + name + ".suspended"); }
   [[nodiscard]] absl::Status Save(const std::string& path, const scenarios::SeedFile& file) const;
   [[nodiscard]] absl::Status CopyIfPresent(const std::string& from, const std::string& to) const;
   absl::Status See(const std::string& cause, const std::string& line) const;

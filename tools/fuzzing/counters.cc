@@ -10,6 +10,7 @@
 #include <system_error>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -148,6 +149,19 @@ absl::Status ReadCounters(const std::string& path, CampaignCounters& to) {
   }
   reader.Finish();
   return status;
+}
+
+std::vector<CampaignCounters::Target> ReadCounterTargets(const std::string& path) {
+  constexpr std::size_t kMostBytesOfTargets = std::size_t{1} << 20;
+  const std::string text = scenarios::ReadBeginning(path, kMostBytesOfTargets);
+  CampaignCounters counters;
+  counter_files::Reader reader(counters);
+  for (absl::string_view line : absl::StrSplit(absl::string_view(text).substr(0, text.rfind('\n')), '\n')) {
+    absl::ConsumeSuffix(&line, "\r");
+    if (absl::StartsWith(line, "target\t") && !reader.Read(absl::StrSplit(line, '\t'))) return {};
+  }
+  reader.Finish();
+  return counters.targets;
 }
 
 absl::Status CounterFile::Begin(const std::string& path, CampaignCounters counters) {

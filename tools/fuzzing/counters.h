@@ -48,6 +48,8 @@ struct CampaignCounters {
 
 // Adds the runs of one file, if it exists.
 absl::Status ReadCounters(const std::string& path, CampaignCounters& to);
+// Only the targets of a file. Empty: it is missing or damaged.
+std::vector<CampaignCounters::Target> ReadCounterTargets(const std::string& path);
 
 // The same runs give the same bytes, whether they were appended one by one or merged from shards.
 class CounterFile {

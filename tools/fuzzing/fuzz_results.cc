@@ -296,6 +296,12 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_name(reason);
     added.set_runs(runs);
   }
+  proto.set_stopped_at_violation(results.stopped_at_violation);
+  for (const auto& [path, hash] : results.sources) {
+    auto& added = *proto.add_source();
+    added.set_path(path);
+    added.set_hash(hash);
+  }
   PrintTargets(results, proto);
   PrintAssertions(results.assertions, proto);
   if (results.spans.runs > 0) PrintSpans(results.spans, *proto.mutable_spans());
@@ -362,6 +368,8 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   results.demands = *std::move(demands);
   results.max_undecided = {proto.max_undecided()};
   results.spans = ParseSpans(proto.spans());
+  results.stopped_at_violation = proto.stopped_at_violation();
+  for (const auto& one : proto.source()) results.sources[one.path()] = one.hash();
   return results;
 }
 
@@ -420,6 +428,9 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   joined.max_undecided = {std::min(a.max_undecided.parts_per_billion, b.max_undecided.parts_per_billion)};
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
+  joined.stopped_at_violation |= b.stopped_at_violation;
+  joined.sources.insert(b.sources.begin(), b.sources.end());
+  while (joined.sources.size() > kMostSources) joined.sources.erase(std::prev(joined.sources.end()));
   KeepFirstOfEachKind(joined);
   return joined;
 }

@@ -48,6 +48,11 @@ struct ShrunkViolation {
   std::string symptom{};  // see symptom.h; empty for protocols
 };
 
+// The hash of each file of the project that programs have read, by its escaped path from the working folder.
+using SourceHashes = std::map<std::string, std::string>;
+// Only so many are kept: those with the first paths.
+inline constexpr std::size_t kMostSources = 10'000;
+
 struct FuzzResults {
   struct Judged {
     std::uint64_t times = 0, violated = 0, inconclusive = 0;
@@ -83,7 +88,9 @@ struct FuzzResults {
   std::uint64_t skipped = 0;            // seeds, which are not among `runs`; see repeat_rates.h
   std::uint64_t decided_too_early = 0;  // traces
   DemandTotals demands{};
-  sim::Ratio max_undecided{};  // of each target's runs
+  sim::Ratio max_undecided{};         // of each target's runs
+  bool stopped_at_violation = false;  // before its runs or its time were used up
+  SourceHashes sources{};
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.

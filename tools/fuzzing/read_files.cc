@@ -1,9 +1,13 @@
 #include "tools/fuzzing/read_files.h"
 
+#include <algorithm>
 #include <cstdlib>
+#include <filesystem>
+#include <system_error>
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "scenarios/format/platform.h"
@@ -57,6 +61,32 @@ std::string ReadFiles::FirstChanged() const {
     if (scenarios::HashOfFile(path) != hash) return path;
   }
   return "";
+}
+
+SourceHashes ReadFiles::SourcesBelow(std::vector<std::string> folders) const {
+  namespace fs = std::filesystem;
+  std::error_code ignored;
+  const fs::path here = fs::current_path(ignored);
+  folders.push_back(here.string());
+  for (std::string& folder : folders) folder = (fs::weakly_canonical(here / folder, ignored) / "").string();
+  std::erase(folders, "/");  // the working folder of a container
+  SourceHashes sources;
+  for (const auto& [path, hash] : hashes_) {
+    const auto holds_it = [&file = path](const std::string& folder) { return file.starts_with(folder); };
+    // Two checkouts of one commit differ in these, which have the times of files.
+    const bool has_times = absl::StrContains(path, "/.git/") || absl::StrContains(path, "/__pycache__/");
+    if (has_times || std::ranges::none_of(folders, holds_it)) continue;
+    sources[absl::CEscape(fs::path(path).lexically_proximate(here).string())] = hash;
+  }
+  while (sources.size() > kMostSources) sources.erase(std::prev(sources.end()));
+  return sources;
+}
+
+bool ReadFiles::HasChanged(const SourceHashes& sources) {
+  return std::ranges::any_of(sources, [](const auto& source) {
+    std::string path;
+    return !absl::CUnescape(source.first, &path) || scenarios::HashOfFile(path) != source.second;
+  });
 }
 
 }  // namespace tools

@@ -8,8 +8,10 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/report.h"
+#include "tools/fuzzing/fuzz_results.h"
 
 namespace tools {
 
@@ -23,6 +25,9 @@ class ReadFiles {
   [[nodiscard]] std::string Text() const;
   // The path of a file that now has other bytes, or "PATH". Empty: nothing has changed.
   [[nodiscard]] std::string FirstChanged() const;
+  // The files below these folders or the working folder. Machines of one campaign may differ in all others.
+  [[nodiscard]] SourceHashes SourcesBelow(std::vector<std::string> folders) const;
+  static bool HasChanged(const SourceHashes& sources);
 
  private:
   static std::string SearchPath();

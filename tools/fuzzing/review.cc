@@ -53,6 +53,31 @@ std::vector<Review::Contrast> ContrastsOf(const FuzzResults& results, const std:
   return contrasts;
 }
 
+// Corpora until 0.3.0 count their runs for a target without a name.
+std::vector<std::string> TargetsWithoutRuns(const FuzzResults& results) {
+  std::vector<std::string> names;
+  if (results.demands.contains("")) return names;
+  for (const std::string& words : results.targets) {
+    std::string name = words.substr(0, words.rfind(' '));
+    if (!results.demands.contains(name)) names.push_back(std::move(name));
+  }
+  return names;
+}
+
+std::vector<std::string> OmissionsOf(const Review& review, const std::optional<Baseline>& baseline) {
+  std::vector<std::string> omissions;
+  if (baseline && baseline->is_partial)
+    omissions.emplace_back("the baseline has a missing or unfinished shard, so an old bug may look new");
+  if (review.failed || !review.roll.complete()) return omissions;
+  if (review.results->stopped_at_violation) {
+    omissions.emplace_back("the campaign stopped at a violation that is no failure; give `fuzz` --keep-going");
+  } else if (const std::vector<std::string> idle = TargetsWithoutRuns(*review.results); !idle.empty()) {
+    omissions.push_back(Count(idle.size(), "target") + " got no run, first " + scenarios::Printable(idle.front()) +
+                        "; give more runs or time");
+  }
+  return omissions;
+}
+
 void WriteProportion(FieldWriter& out, std::string_view key, const Proportion& proportion) {
   out.Key(key);
   out.BeginObject();
@@ -86,6 +111,7 @@ Review ReviewOf(const std::string& campaign, const FuzzResults& results, Roll ro
   for (const auto& [kind, canary] : results.canaries) {
     if (canary.found == 0) review.alarms.push_back(kind.second + " in " + kind.first);
   }
+  review.omissions = OmissionsOf(review, baseline);
   return review;
 }
 
@@ -120,6 +146,7 @@ std::string ReviewText(const Review& review, const Style& style) {
   }
   for (const std::string& alarm : review.alarms)
     text += style.Bad("ALARM") + "         a planted bug was not found: " + alarm + "\n";
+  for (const std::string& omission : review.omissions) text += style.Doubtful("incomplete") + "    " + omission + "\n";
   return text;
 }
 
@@ -156,6 +183,11 @@ void WriteReview(FieldWriter& out, const Review& review) {
   }
   out.EndArray();
   if (review.changes) WriteChanges(out, *review.changes);
+  if (review.omissions.empty()) return;
+  out.Key("incomplete");
+  out.BeginArray();
+  for (const std::string& omission : review.omissions) out.String(omission);
+  out.EndArray();
 }
 
 }  // namespace tools

@@ -24,6 +24,7 @@ struct Baseline {
   std::set<std::string> causes;
   std::uint64_t missed = 0;
   std::map<std::string, CampaignCounters> counters{};  // by campaign
+  bool is_partial = false;                             // a shard is missing or unfinished
 };
 
 struct Review {
@@ -51,6 +52,7 @@ struct Review {
   std::vector<std::string> alarms;  // the canaries that were not found
   bool failed = false;
   std::optional<BuildChanges> changes{};  // only with a baseline
+  std::vector<std::string> omissions{};   // why the runs are too few for a pass, although no shard is missing
 
   [[nodiscard]] std::uint64_t CountOf(Status status) const;
 };

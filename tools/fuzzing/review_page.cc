@@ -168,6 +168,7 @@ Html Alarms(const Review& review) {
   for (const ShardProgress& share : review.roll.present) {
     if (share.unfinished) alarms += Alarm("Unfinished: shard " + ShardWords(review.roll, {share.index, share.index}));
   }
+  for (const std::string& omission : review.omissions) alarms += Alarm("Incomplete: " + omission);
   return alarms;
 }
 

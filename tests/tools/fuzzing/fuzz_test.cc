@@ -204,7 +204,7 @@ TEST(MergedShards, AreNamedIfMissingOrUnfinished) {
                 {{"99 of 200", harness::Exited(kInconclusive, MergeShares(many, ""))},
                  {"finished at different runs", harness::Exited(kInconclusive, MergeShares(uneven, ""))},
                  {"likewise, --all-shards", harness::Exited(kAsExpected, MergeShares(uneven, all))},
-                 {"equally far, one unfinished", harness::Exited(kAsExpected, MergeShares(killed, ""))},
+                 {"equally far, one unfinished", harness::Exited(kInconclusive, MergeShares(killed, ""))},
                  {"likewise, with --all-shards", harness::Exited(kInconclusive, MergeShares(killed, all))}});
   EXPECT_THAT(MergeShares(many, "--format json").out,
               HasSubstr(R"("shards":{"of":"200","missing":[{"first":"57","last":"57"},)"
