@@ -95,12 +95,12 @@ test("the workflows for GitHub are valid", async () => {
 test("the example downloads a release with the right checksum, and leaves the build to later steps otherwise", () => {
   const shipped = fs.readFileSync(new URL("../../docs/examples/github-workflow.yml", import.meta.url), "utf8");
   const {run} = yaml.parse(shipped).jobs.hunt.steps.find((step) => step.env?.RELEASE);
-  const download = () => shell(`rm -rf packages; sh -e -c "$STEP" >/dev/null; echo $? $(ls packages/*.deb)`,
+  const download = () => shell(`rm -rf .faultline-packages; sh -e -c "$STEP" >/dev/null; echo $? $(ls .faultline-packages/*.deb)`,
                                {STEP: run, RELEASE: `file://${folder}/release`});
   assert.equal(download(), "0\n");
   const name = `faultline_9.9.9_${shell("dpkg --print-architecture").trim()}.deb`;
   shell(`mkdir release && cd release && echo a >${name} && echo b >faultline.tar.gz && sha256sum f* >SHA256SUMS`);
-  assert.equal(download(), `0 packages/${name}\n`);
+  assert.equal(download(), `0 .faultline-packages/${name}\n`);
   shell(`echo changed >release/${name}`);
   assert.match(download(), /^1 /);
 });
@@ -116,6 +116,38 @@ test("the example keeps its packages only until the branch moves", () => {
     assert.equal(shell(`rm -f output; GITHUB_OUTPUT=output sh -e -c "$STEP"; cat output`, environment),
                  `id=${shell("git -C source rev-parse HEAD")}`);
   }
+});
+
+const example = fs.readFileSync(new URL("../../docs/examples/github-workflow.yml", import.meta.url), "utf8");
+const exampleSteps = yaml.parse(example).jobs.hunt.steps;
+
+test("the example needs no variable and no secret, which a pull request from a fork lacks", () => {
+  assert.doesNotMatch(example, /\b(vars|secrets)\.\w/);
+  assert.ok("FAULTLINE_REPOSITORY" in yaml.parse(example).env);
+});
+
+test("the example's build of faultline and its cache leave the project's folders alone", () => {
+  const written = exampleSteps.filter((step) => /actions\/(cache|checkout)/.test(step.uses)).flatMap((step) => step.with?.path ?? []);
+  assert.deepEqual(written, [".faultline-packages", ".faultline-source", ".faultline-packages"]);
+  shell(`mkdir -p project/packages project/faultline project/.faultline-source/tools && cd project/.faultline-source &&
+         echo 'cd .faultline-source; mkdir -p build/packages; : >build/packages/a.deb' >tools/package && chmod +x tools/package`);
+  const [download, build] = exampleSteps.filter((step) => step.env?.RELEASE || step.run?.includes("tools/package"));
+  assert.equal(shell(`cd project && sh -e -c "$DOWNLOAD" && sh -e -c "$BUILD" && find packages faultline .faultline-packages`,
+                     {DOWNLOAD: download.run, BUILD: build.run, RELEASE: `file://${folder}/none`}),
+               "packages\nfaultline\n.faultline-packages\n.faultline-packages/a.deb\n");
+});
+
+test("the example saves its packages before a bug can fail the job, and uploads undecided runs too", () => {
+  const saves = exampleSteps.findIndex((step) => step.uses?.startsWith("actions/cache/save@"));
+  assert.ok(saves >= 0 && saves < exampleSteps.findIndex((step) => step.run?.includes("$PROGRAM")));
+  const uploaded = exampleSteps.at(-1).with.path.split("\n");
+  assert.ok(uploaded.includes("found/violations") && uploaded.includes("found/undecided"));
+});
+
+test("all workflows use one version of each action", () => {
+  const release = fs.readFileSync(new URL("../../.github/workflows/release.yml", import.meta.url), "utf8");
+  const uses = new Set([example, release, workflow].join().match(/actions\/[a-z/-]+@v\d+/g));
+  assert.equal(new Set([...uses].map((use) => use.split("@")[0])).size, uses.size, [...uses].join());
 });
 
 test("the check of a workflow rejects an unknown key, an unknown job and a bad expression", async () => {

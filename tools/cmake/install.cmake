@@ -27,7 +27,10 @@ install(EXPORT faultlineTargets NAMESPACE faultline:: DESTINATION ${FAULTLINE_CM
 install(CODE "set(ROOTS \"${PROJECT_SOURCE_DIR};${PROJECT_BINARY_DIR}\")\nset(TO \"${FAULTLINE_INCLUDE}\")")
 install(SCRIPT tools/cmake/install_headers.cmake)
 write_basic_package_version_file(${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
-install(FILES tools/cmake/faultlineConfig.cmake tools/cmake/program.cmake ${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${FAULTLINE_CMAKE})
+# find_package also searches the folders of PATH, so the top of the build folder must not have this file.
+configure_file(tools/cmake/faultlineConfig.cmake.in ${PROJECT_BINARY_DIR}/to_install/faultlineConfig.cmake @ONLY)
+install(FILES ${PROJECT_BINARY_DIR}/to_install/faultlineConfig.cmake tools/cmake/program.cmake
+  ${CMAKE_BINARY_DIR}/faultlineConfigVersion.cmake DESTINATION ${FAULTLINE_CMAKE})
 
 # The manual keeps the layout of the tree, so that its links work.
 set(WITHOUT_OUTPUTS PATTERN build EXCLUDE PATTERN found EXCLUDE)  # of examples that were tried in the tree
