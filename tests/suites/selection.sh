@@ -1,5 +1,5 @@
 #!/bin/sh
-# Checks the tests and build targets that tools/test selects. ctest is real, but the project is a mock.
+# Checks the tests and build targets that tools/test selects, and its output. ctest is real, but the project is a mock.
 #
 #   selection.sh TREE
 set -eu
@@ -25,7 +25,9 @@ runs() {
   wanted=$1 target=$2
   shift 2
   : >built
-  ran=$(PATH=$work/bin:$PATH sh tools/test "$@" | sed -n 's/^ *Start *[0-9]*: //p' | sort | xargs)
+  rm -f build/log/test.log
+  PATH=$work/bin:$PATH sh tools/test "$@" >said
+  ran=$(sed -n 's/^ *Start *[0-9]*: //p' build/log/test.log | sort | xargs)
   [ "$ran" = "$wanted" ] && grep -qw "$target" built && return
   echo "FAILED: tools/test $* ran \"$ran\" after: $(cat built)"
   exit 1
@@ -38,7 +40,24 @@ runs derived mutants_test --suites mutants
 runs 'short storm' slow_tests --suites quick,slow -- -LE sim_test
 runs 'short storm' conformance_test tests/protocols
 runs etcd servers_tests etcd
-runs '' servers_tests --suites servers -- --quiet
+runs etcd servers_tests --suites servers -- --quiet
 runs long slow_tests '' -- -R long
 runs short quick_tests ''
 if tools/test --suites absent; then exit 1; fi
+
+fail() {
+  echo "FAILED: $1, in:"
+  cat said
+  exit 1
+}
+for number in $(seq 100); do echo "add_test(passes_$number true)"; done >>build/release/CTestTestfile.cmake
+runs short quick_tests short -- --verbose
+grep -q 'short .*Passed' said || fail "--verbose names no test"
+PATH=$work/bin:$PATH sh tools/test >said
+if grep -q passes_ said; then fail "it names tests that passed"; fi
+grep -q '^100% tests passed, 0 tests failed out of 101$' said || fail "ctest's summary is missing"
+tail -n 1 said | grep -q '^Total Test time' || fail "ctest's summary is not last"
+echo 'add_test(breaks sh -c "echo its reason; false")' >>build/release/CTestTestfile.cmake
+if PATH=$work/bin:$PATH sh tools/test >said; then fail "a failure gives status 0"; fi
+grep -A 1 'breaks .*Failed' said | grep -q '^its reason$' || fail "the failure's output is missing"
+[ "$(wc -l <said)" -lt 20 ] || fail "it prints too much"

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/strings/str_replace.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "invariants/workloads/workload.h"
@@ -202,7 +203,10 @@ TEST_P(EachModel, ARefusalCountsAgainstAvailabilityAndADenialDoesNot) {
 
 INSTANTIATE_TEST_SUITE_P(WorkloadsOfStructs, EachModel,
                          testing::Values("bank", "cas-register", "counter", "lock", "mutex", "queue", "set", "stream",
-                                         "txn-list-append", "txn-rw-register"));
+                                         "txn-list-append", "txn-rw-register"),
+                         [](const auto& info) {
+                           return absl::StrReplaceAll(info.param, {{"-", "_"}});
+                         });
 
 TEST(WorkloadsOfStructs, TheModelMustFit) {
   using testing::HasSubstr;

@@ -124,7 +124,12 @@ TEST_P(Page, ExamplesMatchTheProgramsOutput) {
   EXPECT_EQ(MistakesOf(Read(GetParam()), is_for_newcomers), "");
 }
 
-INSTANTIATE_TEST_SUITE_P(Readme, Page, testing::ValuesIn(Pages()));
+INSTANTIATE_TEST_SUITE_P(Readme, Page, testing::ValuesIn(Pages()), [](const auto& info) {
+  std::string name = info.param;
+  std::ranges::replace_if(
+      name, [](char c) { return !absl::ascii_isalnum(c); }, '_');
+  return name;
+});
 
 TEST(Readme, TheExamplesAreFound) {
   std::size_t examples = 0;

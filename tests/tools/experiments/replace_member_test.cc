@@ -43,7 +43,8 @@ TEST_P(ReplaceMember, ARemovedNodeWithAnIntactDiskDoesNot) {
               HasSubstr("no majority has an intact disk: n0 n1"));
 }
 
-INSTANTIATE_TEST_SUITE_P(Logs, ReplaceMember, testing::Values("raft", "multi_paxos"));
+INSTANTIATE_TEST_SUITE_P(Logs, ReplaceMember, testing::Values("raft", "multi_paxos"),
+                         [](const auto& info) { return info.param; });
 
 }  // namespace
 }  // namespace replace_member_test

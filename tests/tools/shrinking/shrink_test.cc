@@ -57,7 +57,8 @@ TEST_P(Shrinking, LeavesASmallCauseThatReproduces) {
   EXPECT_LE(size.nodes, 3u);
   EXPECT_LE(10 * outcome.last.events, outcome.first.events);
 }
-INSTANTIATE_TEST_SUITE_P(Scenarios, Shrinking, testing::Values("volatile_votes", "sync_off", "lying_disk"));
+INSTANTIATE_TEST_SUITE_P(Scenarios, Shrinking, testing::Values("volatile_votes", "sync_off", "lying_disk"),
+                         [](const auto& info) { return std::string(info.param); });
 
 // A check at the end of the run needs only the settle time that the shrunk storm requires, not the scenario's.
 TEST(Shrink, ReducesTheSettleTime) {

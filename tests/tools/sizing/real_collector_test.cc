@@ -212,7 +212,7 @@ TEST_P(RealCollector, AgreesWithinFivePercentOfTheSpansSent) {
   for (const int real : tried.real)
     EXPECT_TRUE(std::ranges::any_of(missing, [&](int model) { return std::abs(model - real) <= tolerance; })) << real;
 }
-INSTANTIATE_TEST_SUITE_P(Measured, RealCollector, testing::ValuesIn(Cases()));
+INSTANTIATE_TEST_SUITE_P(Measured, RealCollector, testing::ValuesIn(Cases()), testing::PrintToStringParamName());
 
 TEST(RealLimiter, Admits55000SmallTracesIn64MiB) {
   // A permanent refusal keeps the application from trying again after the decisions.
