@@ -110,7 +110,7 @@ bool IsOutdated(const std::vector<StoredTarget>& earlier, const std::vector<Stor
 // "s1 (shard 1/2)"
 std::string ShardWords(const Corpus& corpus, const FuzzResults& results) {
   const ShardProgress& first = results.shares.front();
-  const std::string folder = scenarios::Printable(corpus.folder());
+  std::string folder = scenarios::Printable(corpus.folder());
   if (first.of == 1 || results.shares.size() > 1) return folder;
   return absl::StrCat(folder, " (shard ", first.index, "/", first.of, ")");
 }
