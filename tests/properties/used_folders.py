@@ -26,8 +26,8 @@ GATEWAY = f"{FUZZ} gateway.txtpb --runs 6"  # it loses spans until fsync is on
 class Folder(unittest.TestCase):
     def setUp(self) -> None:
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        for name in ("gateway.txtpb", "leader.txtpb", "rare.txtpb"):
-            shutil.copy(TESTS / "testdata/campaigns" / name, self.folder)
+        for name in ("campaigns/gateway.txtpb", "campaigns/leader.txtpb", "field/rare.txtpb"):
+            shutil.copy(TESTS / "testdata" / name, self.folder)
 
     def exits(self, code: int, line: str, *patterns: str, program: str = PROGRAM) -> str:
         done = subprocess.run([program, *shlex.split(line)], cwd=self.folder, capture_output=True, text=True)
