@@ -30,10 +30,11 @@ constexpr std::uint64_t kDivisorBeforeSearch = 10;
 constexpr std::chrono::seconds kUsualSettle{10};
 constexpr std::array kMoreStorm{std::chrono::seconds(3), std::chrono::seconds(30)};
 
-// The violation is no longer expected, and no run is excused as one of many.
+// The violation is no longer expected, and no run is excused as one of many. A report lists an idle backstop only if
+// the plan names it.
 Experiment Judging(Experiment experiment, const std::string& monitor) {
   sim::Plan& plan = experiment.scenario.plan;
-  if (plan.violates == monitor && invariants::HasTraits(monitor, invariants::kBackstop)) plan.until = monitor;
+  if (invariants::HasTraits(monitor, invariants::kBackstop)) plan.until = monitor;
   plan.violates.clear();
   plan.pooled = false;
   if (plan.workload.sent) plan.workload.tests_promises = true;  // an old file needs the counts too
@@ -67,11 +68,6 @@ core::Duration DelayOf(std::uint64_t seed) {
   return std::chrono::milliseconds(5 << seed % kScales) * static_cast<int>(1 + seed / kScales % kSteps);
 }
 
-// A report leaves these out while they have nothing to say.
-bool IsJudgedSilently(const std::string& monitor) {
-  return monitor == sim::kNoCrash || invariants::HasTraits(monitor, invariants::kBackstop);
-}
-
 // Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop, but not the invariant.
 std::string WhyUntested(const sim::Plan& plan, const sim::Report& report, const std::string& monitor) {
   if (std::ranges::count(plan.without, monitor) > 0) return "expect.without turns off " + monitor;
@@ -82,7 +78,7 @@ std::string WhyUntested(const sim::Plan& plan, const sim::Report& report, const 
   }
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
   if (own == report.monitors.end())
-    return report.as_expected && IsJudgedSilently(monitor) ? "" : monitor + " no longer applies to this scenario";
+    return report.as_expected && monitor == sim::kNoCrash ? "" : monitor + " no longer applies to this scenario";
   if (own->outcome == sim::Outcome::kHolds || own->no_occasion || (report.as_expected && !report.excused.empty()))
     return "";
   return monitor + ": " + own->explanation;

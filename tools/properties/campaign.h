@@ -42,7 +42,7 @@ scenarios::SeedFile DrawCase(const Target& target, std::uint64_t bits, bool is_f
 // For ViolatedBy: adds the run to the campaign, and returns why it fails alone. None: DrawCase did not make it.
 std::optional<std::string> JudgeCase(const scenarios::SeedFile& run);
 
-// What is known of the case from which a run was shrunk.
+// A run as DrawCase made it, before any shrinking.
 struct Case {
   std::shared_ptr<const Experiment> searched;
   std::uint64_t seed = 0;

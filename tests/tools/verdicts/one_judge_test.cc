@@ -1,4 +1,4 @@
-// Campaigns that must not pass for bad luck, and campaigns that must not fail for what faultline itself withholds.
+// A broken pipeline must not pass as bad luck, and a withheld fault must not fail a campaign.
 #include <string>
 
 #include "gmock/gmock.h"
