@@ -91,7 +91,9 @@ Duration Serving(const Plan& plan) {
 
 // A node that missed everything needs a snapshot or the log, and shows no progress while they travel.
 Duration CatchUp(const Plan& plan, LoadSoFar load) {
-  const std::uint64_t pieces = std::min<std::uint64_t>(load.requests, plan.workload.mix.keys) + load.spans;
+  const std::uint64_t keys_and_sessions = std::min<std::uint64_t>(load.requests, plan.workload.mix.keys) +
+                                          std::min<std::uint64_t>(load.requests, plan.workload.clients);
+  const std::uint64_t pieces = keys_and_sessions + load.spans;
   const std::uint64_t chunks = plan.needs.chunk == 0 ? 0 : pieces / plan.needs.chunk;
   return Times(chunks, 2 * DelayOf(plan.peer, plan).typical) + SendingTime(plan.peer, load.requests + load.spans) +
          SendingTime(plan.exporter, load.spans);

@@ -5,10 +5,12 @@
 // state-machine-safety checks that the applied entries are equal. Together the two invariants show that all states
 // converge.
 #include <algorithm>
+#include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/settle_time.h"
+#include "invariants/span_arrivals.h"
 #include "protocols/core/text.h"
 
 namespace invariants::core_convergence {
@@ -16,10 +18,12 @@ namespace {
 
 struct CoreConvergence {
   static constexpr Traits kTraits = kOfHealedCore;
+  using OptionalFacts = std::variant<facts::SpanCarried>;
   ByNode<core::Index> applied;  // by each node since it last started
   core::List<core::NodeId> core;
   core::Index owed{};              // every node of the core must reach this index; set when the closing phase begins
   ByNode<core::Index> at_closing;  // `applied` at that time
+  SpanArrivals arrivals;
   facts::TimeToSettle settle;
 
   Ruling On(core::NodeId, const facts::TimeToSettle& f) {
@@ -32,6 +36,11 @@ struct CoreConvergence {
   }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
     applied[node] = f.index;
+    arrivals.Restore(node);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SpanCarried& /*f*/, const LogViews& logs) {
+    arrivals.Carry(node, logs);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::Crashed&) {
@@ -40,11 +49,13 @@ struct CoreConvergence {
   }
   Ruling On(core::NodeId node, const facts::InCore&) {
     core.push_back(node);
+    arrivals.has_healed = true;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId, const facts::Closing&) {
     for (const core::NodeId node : core) owed = std::max(owed, applied[node]);
     at_closing = applied;
+    arrivals.Close();
     return Ruling::Noted();
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {
@@ -62,8 +73,10 @@ struct CoreConvergence {
     if (applied[node] < owed) {
       const std::string problem = core::Texts(node, " has applied up to ", applied[node], ", but a healed node was at ",
                                               owed, " long before the end");
-      if (applied[node] <= at_closing[node]) return JudgeUnconverged(settle, problem);
-      return JudgeSlow(settle, problem, owed.value - applied[node].value, applied[node].value - at_closing[node].value);
+      const std::uint64_t done =
+          applied[node] > at_closing[node] ? applied[node].value - at_closing[node].value : arrivals.lately[node];
+      if (done == 0) return JudgeUnconverged(settle, problem);
+      return JudgeSlow(settle, problem, owed.value - applied[node].value, done);
     }
     const LogView& committed = logs.committed();
     if (owed.value > committed.size() || logs[node].Holds(owed, committed.ChainAt(owed))) return Ruling::Fine();

@@ -22,6 +22,7 @@
 #include "invariants/invariant.h"
 #include "invariants/pipeline_view.h"
 #include "invariants/settle_time.h"
+#include "invariants/span_arrivals.h"
 #include "invariants/span_ledger.h"
 #include "invariants/tracing/hopeless_retries.h"
 #include "invariants/tracing/last_copies.h"
@@ -38,14 +39,18 @@ constexpr ViolationKind kMissingOnNode;
 struct TraceCompleteness {
   static constexpr Traits kTraits = kOfHealedCore;
   using OptionalFacts =
-      std::variant<facts::EntryApplied, facts::LogRecovered, facts::LogTruncated, facts::VotesRecovered,
-                   facts::ValueRecovered, facts::ValueAccepted, facts::SnapshotTaken, facts::SnapshotRestored,
-                   facts::UpdatesRecovered, facts::SpanDiscarded, facts::SpanSampledOut>;
+      std::variant<facts::SpanCarried, facts::EntryApplied, facts::LogRecovered, facts::LogTruncated,
+                   facts::VotesRecovered, facts::ValueRecovered, facts::ValueAccepted, facts::SnapshotTaken,
+                   facts::SnapshotRestored, facts::UpdatesRecovered, facts::SpanDiscarded, facts::SpanSampledOut>;
 
   struct Applications {
     Column emitted;       // counts exact duplicates; excludes spans lost in a crash
     Column accounted;     // confirmed or dropped
     ByNode<Column> held;  // by application
+  };
+  struct HealedCore {
+    core::List<core::NodeId> nodes;
+    SpanArrivals arrivals;
   };
   struct ClosingPhase {
     ByNode<std::uint64_t> stored;  // when it began
@@ -60,7 +65,7 @@ struct TraceCompleteness {
   LastCopies copies;
   OverdueSpans overdue;
   core::TrueTime alarm{};
-  core::List<core::NodeId> core_nodes;
+  HealedCore healed;
   facts::TimeToSettle settle;
   std::optional<ClosingPhase> closing;
   PipelineView pipeline;
@@ -138,8 +143,13 @@ struct TraceCompleteness {
   Ruling On(core::NodeId node, const facts::StoreEmptied&) {
     copies.Emptied(node, stores[node]);
     overdue.Emptied(node);
+    healed.arrivals.Restore(node);
     stores[node].words.clear();
     stored[node] = 0;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId node, const facts::SpanCarried& /*f*/, const LogViews& logs) {
+    healed.arrivals.Carry(node, logs);
     return Ruling::Noted();
   }
   // A node's own store is volatile and is rebuilt from the log.
@@ -153,10 +163,12 @@ struct TraceCompleteness {
   }
   Ruling On(core::NodeId, const facts::Closing&) {
     closing = ClosingPhase{stored, {}};
+    healed.arrivals.Close();
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::InCore&) {
-    core_nodes.push_back(node);
+    healed.nodes.push_back(node);
+    healed.arrivals.has_healed = true;
     return Ruling::Noted();
   }
 
@@ -225,7 +237,7 @@ struct TraceCompleteness {
       rulings.back() = std::move(rulings.back()).With({.span = content});
       return rulings;
     }
-    const bool owed = !core_nodes.empty();  // without a core, no export can be served
+    const bool owed = !healed.nodes.empty();  // without a core, no export can be served
     if (waiting > 0 && owed) {
       const std::string problem = std::to_string(waiting) + " spans are neither confirmed nor dropped at the end";
       rulings.push_back(Served() > 0 ? JudgeSlow(settle, problem, 2 * waiting, Served())
@@ -272,7 +284,7 @@ struct TraceCompleteness {
       return Ruling::Noted();
     }
     if (losses.missing > 0) problem += " (the first: " + pipeline.Describe(losses.first_missing, index) + ")";
-    if (core_nodes.size() < pipeline.programs.nodes)
+    if (healed.nodes.size() < pipeline.programs.nodes)
       return Ruling::Hopeless(problem + ", but a node that was not healed may hold them");
     if (Served() > 0) return JudgeSlow(settle, problem, absent, Served());
     return JudgeWaiting(settle, "programs", problem);
@@ -286,7 +298,7 @@ struct TraceCompleteness {
   // The first node that must hold the span and does not. A removed node receives no more spans.
   core::NodeId MissingAt(std::uint32_t span, const LogViews& logs) {
     if (!acknowledged.Has(span)) return facts::kNobody;
-    for (const core::NodeId node : core_nodes) {
+    for (const core::NodeId node : healed.nodes) {
       if (!stores[logs.StoreOf(node)].Has(span) && logs.IsMember(node)) return node;
     }
     return facts::kNobody;
@@ -300,9 +312,10 @@ struct TraceCompleteness {
     const core::NodeId node = MissingAt(span, logs);
     const std::string problem = core::Texts(node, " does not hold the acknowledged span ", content);
     if (closing && closing->late.Has(span)) return JudgeSlow(settle, problem, 1, 1);
-    if (!closing || stored[node] <= closing->stored[node]) return JudgeUnconverged(settle, problem, kMissingOnNode);
-    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node],
-                     stored[node] - closing->stored[node]);
+    const bool has_stored = closing && stored[node] > closing->stored[node];
+    const std::uint64_t done = has_stored ? stored[node] - closing->stored[node] : healed.arrivals.lately[node];
+    if (!closing || done == 0) return JudgeUnconverged(settle, problem, kMissingOnNode);
+    return JudgeSlow(settle, problem, logs.ledger().index().size() - stored[node], done);
   }
 };
 

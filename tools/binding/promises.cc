@@ -19,6 +19,12 @@ bool HasTimeForAnswers(const sim::Plan& plan, int allowance = 1) {
 }
 bool HasTimelyMembers(const sim::Plan& plan) { return HasTimeForAnswers(plan) && !sim::IsLossy(plan.peer); }
 
+// A sync holds all of a member's messages, so even one rare slow sync silences it. A view then rightly excludes that
+// member. The shortest silence that a view allows is two heartbeats.
+bool MayBeExcludedForSync(const sim::Plan& plan) {
+  return plan.needs.minority_stops && plan.needs.answer && plan.disk.sync_latency.Longest() > 2 * *plan.needs.answer;
+}
+
 // An operator may change the parameter on which a promise rests.
 bool HasSteadyConfig(const sim::Plan& plan) { return sim::Revisions(plan).empty() && plan.needs.obstacle.empty(); }
 
@@ -61,7 +67,7 @@ void AddPromisesOfPace(const sim::Plan& plan, std::vector<Promise>& promises) {
   if (!has_bound) return;
   if (needs.exchanges_updates) promises.emplace_back(facts::SpreadPromised{recovery, sim::ExchangeWithin(plan)});
   if (needs.probe > core::Duration{}) promises.emplace_back(sim::DetectionBounds(plan));
-  if (!needs.is_prompt) return;
+  if (!needs.is_prompt || MayBeExcludedForSync(plan)) return;
   promises.emplace_back(facts::RecoveryPromised{recovery, sim::FinishWithin(plan)});
   if (!sim::IsLossy(plan.peer)) promises.emplace_back(facts::PromptnessPromised{recovery, sim::AnswerOf(plan).longest});
 }
