@@ -6,9 +6,11 @@
 #include <string_view>
 #include <utility>
 
+#include "protocols/core/check.h"
 #include "protocols/core/chooser.h"
 #include "scenarios/format/latency.h"
 #include "scenarios/swarm/swarm_applications.h"
+#include "scenarios/swarm/swarm_capacity.h"
 #include "scenarios/swarm/swarm_config.h"
 #include "scenarios/swarm/swarm_faults.h"
 #include "scenarios/swarm/swarm_open_tiers.h"
@@ -23,10 +25,8 @@ namespace {
 using namespace std::chrono_literals;
 using core::Duration;
 
-constexpr std::uint64_t kMostDrawn = 8;  // clients
-// Drawn tiers export on dozens of connections. A backend with less room would make them time out and retry, and the
-// retries could overload it forever.
-constexpr std::uint64_t kRoomForTiers = 64;
+// A drawn rate leaves a given bandwidth this many times the room that it needs, for copies and for backlogs.
+constexpr std::int64_t kSpareBandwidth = 8;
 
 bool AsksForTiers(const Scenario& scenario) { return scenario.swarm().tiers() || !scenario.traces().tiers().empty(); }
 
@@ -88,13 +88,13 @@ std::optional<Duration> SkewAllowedBy(const Scenario& scenario) {
 }
 
 // The typical round trip that the typed timeouts of an explored scenario allow. A reply takes up to five round trips,
-// and some of those are slow.
-Duration RoundTripAllowedBy(const Scenario& scenario) {
-  constexpr int kRoundTrips = 10;
+// and some of those are slow. A crowd of clients also waits for `turns` rounds.
+Duration RoundTripAllowedBy(const Scenario& scenario, std::int64_t turns) {
+  const std::int64_t round_trips = RoundTripsOfReply(1) + RoundTripsOfReply(turns);
   Duration least = Duration::max();
   const auto allow = [&](const std::string& timeout) {
     const Duration typed = core::ParseDuration(timeout).value_or(0s);
-    if (typed > 0s) least = std::min(least, typed / kRoundTrips);
+    if (typed > 0s) least = std::min(least, typed / round_trips);
   };
   if (!scenario.swarm().explore()) return least;
   allow(scenario.workload().timeout());
@@ -139,6 +139,7 @@ class Swarm {
   Swarm(const Scenario& base, std::uint64_t seed, const SwarmProtocol& protocol)
       : scenario_(WithTiersByChance(base, seed, protocol)),
         given_(base),
+        load_(GivenLoad::Of(base)),
         chooser_(seed),
         protocol_(protocol),
         scales_(!protocol.is_compared && !HasTimesOfItsOwn(scenario_)),
@@ -168,7 +169,9 @@ class Swarm {
   void DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
   void DrawDelaysWithin(faultline::scenarios::Cluster& cluster, Duration most);
   void DrawConfiguration(faultline::scenarios::Cluster& cluster);
-  [[nodiscard]] bool MeetsNeeds(const std::vector<core::Parameter>& config) const;
+  std::optional<DrawnCluster> AttemptConfiguration(int attempt, const std::vector<core::Parameter>& given,
+                                                   faultline::scenarios::Cluster& cluster);
+  [[nodiscard]] DrawnCluster ClusterWith(std::vector<core::Parameter> config) const;
   std::uint32_t ClocksAreOff() const;
   void DrawNetwork(faultline::scenarios::Link& link, std::int64_t speedup);
   void DrawRegions(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
@@ -185,10 +188,11 @@ class Swarm {
   void DrawRun();
   [[nodiscard]] std::uint64_t DrawSettle(Stream& draw) const;
   [[nodiscard]] StormConditions Conditions() const;
-  [[nodiscard]] Duration round_trip() const { return 2 * (delay_ + sync_); }
+  [[nodiscard]] Duration round_trip() const { return 2 * (delay_ + sync_) + sending_; }
 
   Scenario scenario_;
   const Scenario& given_;
+  const GivenLoad load_;
   core::Seeded chooser_;
   const SwarmProtocol& protocol_;
   const bool scales_;  // the storm and the timers may have any length
@@ -200,6 +204,8 @@ class Swarm {
   core::Needs needs_;        // the assumptions of the configuration
   Duration delay_ = 5ms;     // typical packet delay
   Duration sync_ = 5ms;      // typical sync latency
+  Duration sending_{};       // of one round's items, over a given bandwidth
+  Duration assumed_{};       // the round trip that the timers allow for
 };
 
 void Swarm::DrawCluster() {
@@ -238,7 +244,8 @@ void Swarm::DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t spee
 // Halves the drawn latencies until a round trip takes at most `most`, or they are at their minimum.
 void Swarm::DrawDelaysWithin(faultline::scenarios::Cluster& cluster, Duration most) {
   constexpr std::int64_t kMostSpeedup = 512;
-  most = std::min(most, RoundTripAllowedBy(given_));
+  const std::int64_t turns = load_.clients > kMostDrawnClients ? load_.Turns(typed_needs_.room) : 1;
+  most = std::min(most, RoundTripAllowedBy(given_, turns));
   for (std::int64_t speedup = 1; speedup <= kMostSpeedup; speedup *= 2) {
     DrawDelays(cluster, speedup);
     if (round_trip() <= most) return;
@@ -252,60 +259,80 @@ std::uint32_t Swarm::ClocksAreOff() const {
   return drift.ok() ? (*drift + kPerMillion - 1) / kPerMillion : 0;
 }
 
-bool Swarm::MeetsNeeds(const std::vector<core::Parameter>& config) const {
+DrawnCluster Swarm::ClusterWith(std::vector<core::Parameter> config) const {
+  DrawnCluster drawn{.config = std::move(config), .needs = {}, .given_needs = typed_needs_};
+  if (protocol_.needs) drawn.needs = protocol_.needs(drawn.config);
   const auto removes = [](const auto& fault) { return fault.kind() == "remove_member"; };
-  if (protocol_.can_remove && std::ranges::any_of(given_.faults(), removes) &&
-      !protocol_.can_remove(scenario_.cluster().nodes(), config))
-    return false;
-  if (needs_.request > core::ParseDuration(given_.workload().timeout()).value_or(Duration::max())) return false;
-  if (given_.swarm().explore()) {
-    // A typed timer may not suit the drawn ones. A lease is safe only while all nodes have the same timers.
-    const auto changes = [](const auto& fault) { return fault.kind() == "change_parameter"; };
-    if (!needs_.obstacle.empty() && typed_needs_.obstacle.empty()) return false;
-    if (needs_.drift && !typed_needs_.drift && std::ranges::any_of(given_.faults(), changes)) return false;
-  }
-  const bool has_tiers = scenario_.swarm().tiers() || (given_.swarm().explore() && AsksForTiers(given_));
-  return (!has_tiers || needs_.room >= kRoomForTiers) && (!needs_.drift || *needs_.drift > ClocksAreOff()) &&
-         (!needs_.clients || *needs_.clients >= given_.workload().clients());
+  if (protocol_.can_remove && std::ranges::any_of(given_.faults(), removes))
+    drawn.can_remove = protocol_.can_remove(scenario_.cluster().nodes(), drawn.config);
+  drawn.has_tiers = scenario_.swarm().tiers() || (given_.swarm().explore() && AsksForTiers(given_));
+  drawn.drift = ClocksAreOff();
+  drawn.round_trip = round_trip() - sending_;
+  return drawn;
 }
 
-// Redraws a configuration whose assumptions the scenario does not meet, or that does not fit the given parameters.
+// Draws a configuration, and delays that suit its given timers. Empty: the given timers are too short for this draw.
+std::optional<DrawnCluster> Swarm::AttemptConfiguration(int attempt, const std::vector<core::Parameter>& given,
+                                                        faultline::scenarios::Cluster& cluster) {
+  constexpr int kMostForTimers = 10;  // a given timer may be shorter than in any draw
+  // Some timers are generous, as the defaults of real systems are. Much then happens within one timeout.
+  Stream timers = Of("timers");
+  const auto generosity = static_cast<std::int64_t>(scales_ && timers.Chance(20) ? timers.Magnitude(2, 30) : 1);
+  const DrawConfig configure =
+      features_.Has(SwarmFeature::kLowLimits) ? WithLowLimits(protocol_.configure) : protocol_.configure;
+  const Stream draw = Of(attempt == 0 ? "config" : "config " + std::to_string(attempt));
+  const std::optional<core::Between> suited = RoundTripsOf(given, configure, draw);
+  if (suited && suited->min == 0s && attempt < kMostForTimers) return std::nullopt;
+  if (load_.per_item > 0s) {  // the sizes of batches do not depend on the round trip
+    const DrawnCluster sizes = ClusterWith(DrawAround(given, configure, draw, {2 * delay_, 2 * delay_}));
+    sending_ = load_.TimeOfRound(sizes.config, sizes.needs);
+  }
+  if (!protocol_.is_compared && (suited || load_.clients > kMostDrawnClients || sending_ > 0s))
+    DrawDelaysWithin(cluster, suited ? suited->min : Duration::max());
+  assumed_ = suited ? std::max(suited->max, round_trip()) : std::min<Duration>(generosity * round_trip(), 2min);
+  if (!suited && scenario_.swarm().tiers()) assumed_ = std::max<Duration>(assumed_, 50ms);  // fewer heartbeats
+  const Duration least = suited ? std::max(suited->min, round_trip()) : assumed_;
+  std::vector<core::Parameter> config = DrawAround(given, configure, draw, {least, assumed_});
+  const bool is_valid =
+      given.empty() || !protocol_.recovery_timeout || protocol_.recovery_timeout(cluster.nodes(), config) > 0s;
+  if (!is_valid) config = given;  // the scenario was validated with the defaults
+  DrawnCluster drawn = ClusterWith(std::move(config));
+  drawn.is_valid = is_valid;
+  if (suited) drawn.allowed_round_trip = suited->min;
+  return drawn;
+}
+
+// Redraws a configuration that cannot carry the given load. The given values themselves may break a need. The draw
+// with the least shortfall then keeps the other needs.
 void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   constexpr int kMostAttempts = 100;
-  constexpr int kMostForTimers = 10;  // a given timer may be shorter than in any draw
   constexpr std::int64_t kMostRoundTrips = 20;
   std::vector<core::Parameter> given;
   for (const auto& parameter : cluster.config()) {
     if (!parameter.value().empty()) given.push_back({parameter.key(), parameter.value()});
   }
   if (given_.swarm().explore() && protocol_.needs) typed_needs_ = protocol_.needs(given);
-  // Some timers are generous, as the defaults of real systems are. Much then happens within one timeout.
-  Stream timers = Of("timers");
-  const auto generosity = static_cast<std::int64_t>(scales_ && timers.Chance(20) ? timers.Magnitude(2, 30) : 1);
-  const DrawConfig configure =
-      features_.Has(SwarmFeature::kLowLimits) ? WithLowLimits(protocol_.configure) : protocol_.configure;
-  const auto is_valid = [&](const std::vector<core::Parameter>& config) {
-    return given.empty() || !protocol_.recovery_timeout || protocol_.recovery_timeout(cluster.nodes(), config) > 0s;
-  };
-  std::vector<core::Parameter> config;
-  Duration assumed{};  // the round trip that the timers allow for
-  for (int attempt = 0; attempt < kMostAttempts; ++attempt) {
-    const Stream draw = Of(attempt == 0 ? "config" : "config " + std::to_string(attempt));
-    const std::optional<core::Between> suited = RoundTripsOf(given, configure, draw);
-    if (suited && suited->min == 0s && attempt < kMostForTimers) continue;
-    if (suited && !protocol_.is_compared) DrawDelaysWithin(cluster, suited->min);
-    assumed = suited ? std::max(suited->max, round_trip()) : std::min<Duration>(generosity * round_trip(), 2min);
-    if (!suited && scenario_.swarm().tiers()) assumed = std::max<Duration>(assumed, 50ms);  // fewer heartbeats
-    const Duration least = suited ? std::max(suited->min, round_trip()) : assumed;
-    config = DrawAround(given, configure, draw, {least, assumed});
-    const bool valid = is_valid(config);
-    if (!valid) config = given;  // the scenario was validated with the defaults
-    if (protocol_.needs) needs_ = protocol_.needs(config);
-    if (valid && MeetsNeeds(config)) break;
+  std::optional<Shortfall> least;
+  std::optional<DrawnCluster> drawn;
+  int best = 0;
+  for (int attempt = 0; attempt < kMostAttempts && least != Shortfall{}; ++attempt) {
+    drawn = AttemptConfiguration(attempt, given, cluster);
+    if (!drawn) continue;
+    const Shortfall shortfall = ShortfallOf(*drawn, given_, load_);
+    if (least && *least < shortfall) continue;
+    least = shortfall;
+    best = attempt;
   }
+  if (least != Shortfall{}) drawn = AttemptConfiguration(best, given, cluster);
+  CHECK(drawn.has_value());
+  if (!drawn->can_remove) drawn = ClusterWith(given);  // the given faults were validated with the defaults
+  const std::vector<core::Parameter>& config = drawn->config;
+  needs_ = drawn->needs;
+  if (!needs_.drift) needs_.drift = StatedDrift(given);
+  if (protocol_.is_compared) sending_ = load_.TimeOfRound({}, {});
   if (protocol_.recovery_timeout) timeout_ = protocol_.recovery_timeout(cluster.nodes(), config);
   // A recovery timeout may span many rounds, as in gossip. Faults should recur within fewer.
-  if (given.empty() || config.size() > given.size()) timeout_ = std::min(timeout_, kMostRoundTrips * (assumed + 10ms));
+  if (given.empty() || config.size() > given.size()) timeout_ = std::min(timeout_, kMostRoundTrips * (assumed_ + 10ms));
   timeout_ = Rounded(std::clamp<Duration>(std::max(timeout_, 2 * round_trip()), 10ms, 60s));
   cluster.clear_config();
   for (const core::Parameter& parameter : config) {
@@ -440,18 +467,20 @@ void Swarm::DrawStorm() {
 // The timeout must be long enough for a reply to arrive. A shorter one would be a misconfiguration, not a fault. If the
 // protocol admits few concurrent requests, the timeout also covers the wait for earlier ones.
 Duration Swarm::DrawTimeout(Stream& draw) {
-  const auto turns = static_cast<std::int64_t>(kMostDrawn / std::clamp<std::uint64_t>(needs_.room, 1, kMostDrawn));
-  const Duration reply = (10 + 4 * (turns - 1)) * (delay_ + sync_) + needs_.request;
+  // After an outage, an export may wait for the link to send all spans of the storm, and their copies.
+  const Duration reply = load_.TimeOfReply(needs_, round_trip()) + needs_.request + 2 * load_.TimeToSend(load_.spans);
   return std::min<Duration>(draw.Length(timeout_ / 20, timeout_) + reply, 24h);
 }
 
 void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   Stream draw = Of("clients");
-  const auto clients = static_cast<std::uint32_t>(1 + draw(kMostDrawn));
+  const auto clients = static_cast<std::uint32_t>(1 + draw(kMostDrawnClients));
   if (workload.clients() == 0) workload.set_clients(std::min(clients, std::max(needs_.clients.value_or(clients), 1u)));
   // The number of requests is drawn, not their rate, so a long storm costs little more than a short one.
   const auto requests = static_cast<std::int64_t>(draw.Magnitude(150, 3000));
-  const Duration think = Rounded(std::clamp<Duration>(storm_ / requests * clients, 100us, timeout_));
+  const auto asking = static_cast<std::int64_t>(load_.clients > kMostDrawnClients ? load_.clients : clients);
+  Duration think = Rounded(std::clamp<Duration>(storm_ / requests * asking, 100us, timeout_));
+  think = std::max(think, Rounded(kSpareBandwidth * load_.TimeToSend(workload.clients())));
   if (workload.think().empty()) workload.set_think(RangeText(think / 5, think));
   // Only a client that waits for the slowest answer can tell that a member has forgotten its request.
   constexpr int kPatientRoundTrips = 50;
@@ -481,16 +510,21 @@ void Swarm::DrawMix(faultline::scenarios::Workload& workload) {
   if (features_.Has(SwarmFeature::kChanges)) changes = "20%";
   if (features_.Has(SwarmFeature::kTransfers)) transfers = "15%";
   if (features_.Has(SwarmFeature::kCalmStart)) changes = transfers = "0%";
-  if (workload.changes().empty()) workload.set_changes(changes);
-  if (workload.transfers().empty()) workload.set_transfers(transfers);
+  if (workload.changes().empty()) workload.set_changes(load_.ShareOfOrders(changes));
+  if (workload.transfers().empty()) workload.set_transfers(load_.ShareOfOrders(transfers));
 }
 
 void Swarm::DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces) {
   const auto services = static_cast<std::uint32_t>(has_tiers_ ? 2 + draw(3) : 1 + draw(5));
   Duration every = has_tiers_ ? draw.Length(80ms, 1s) : draw.Length(storm_ / 100, storm_ / 3);
   const Duration work = draw.Length(1ms, 50ms);
-  const auto depth = static_cast<std::uint32_t>(1 + draw(4));
-  const auto fan_out = static_cast<std::uint32_t>(1 + draw(3));
+  auto depth = static_cast<std::uint32_t>(1 + draw(4));
+  auto fan_out = static_cast<std::uint32_t>(1 + draw(3));
+  if (load_.per_item > 0s) {
+    depth = std::min(depth, kDefaultDepth);
+    fan_out = std::min(fan_out, kDefaultFanOut);
+    every = std::max(every, Rounded(kSpareBandwidth * load_.TimeToSend(load_.spans_per_trace)));
+  }
   if (has_tiers_) every = std::max<Duration>(every, 20ms * depth * fan_out * fan_out);  // large traces
   const faultline::scenarios::Generated& given = given_.traces().generated();
   if (!traces.source().empty() && given.services() == 0 && given.spans_per_second() == 0) return;
@@ -509,7 +543,8 @@ void Swarm::DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces) {
 void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   Stream draw = Of("traces");
   DrawGenerated(draw, traces);
-  if (!protocol_.is_compared) DrawSpanForms(chooser_, given_, scenario_);
+  // Other forms of spans are larger or more, and a given bandwidth was not chosen for them.
+  if (!protocol_.is_compared && load_.per_item == 0s) DrawSpanForms(chooser_, given_, scenario_);
   const Duration schedule = std::max<Duration>(draw.Length(timeout_ / 20, 2 * timeout_), 1ms);
   const Duration timeout = DrawTimeout(draw);
   DrawExporter(draw, schedule, timeout, traces);
