@@ -200,8 +200,11 @@ foreach(name used_folders merge_sequences)
   set_tests_properties(${name} PROPERTIES TIMEOUT 600 LABELS slow)
 endforeach()
 
+add_test(NAME given_loads COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/night/given_loads.py ${FAULTLINE_PROGRAM})
+set_tests_properties(given_loads PROPERTIES TIMEOUT 300 LABELS slow)
+
 # A seeded share of the long run.
-add_test(NAME night COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/night/run ${FAULTLINE_PROGRAM} --seed 20270102 --percent 1)
+add_test(NAME night COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/night/run ${FAULTLINE_PROGRAM} --seed 20270102 --percent 1)
 set_tests_properties(night PROPERTIES TIMEOUT 900 LABELS slow)
 
 add_subdirectory(suites)

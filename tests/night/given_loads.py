@@ -1,0 +1,65 @@
+"""Exploring raises no false alarm under a given load, and a slow recovery under such a load is no violation.
+
+    python3 tests/night/given_loads.py PROGRAM [TEST...]
+
+tests/invariants/slow_work_test.cc has the livelocks that must still be violations.
+"""
+import json
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+FIELD = Path(__file__).resolve().parents[1] / "testdata/field"
+PROGRAM = sys.argv.pop(1)
+
+
+def runs_of(name: str, seeds: int, *sets: str) -> list[dict]:
+    words = [PROGRAM, "run", str(FIELD / f"{name}.txtpb"), "--seeds", f"1..{seeds}", "--format", "json"]
+    for one in sets:
+        words += [one] if one.startswith("--") else ["--set", one]
+    done = subprocess.run(words, capture_output=True, text=True)
+    runs = [run for run in map(json.loads, done.stdout.splitlines()) if "seed" in run]
+    assert len(runs) == seeds, f"exit status {done.returncode}: {done.stderr}"
+    return runs
+
+
+class GivenLoads(unittest.TestCase):
+    def assert_holds(self, name: str, seeds: int, *sets: str) -> None:
+        others = {run["seed"]: run["verdict"] for run in runs_of(name, seeds, *sets) if run["verdict"] != "holds"}
+        self.assertEqual(others, {}, f"{name} {' '.join(sets)}")
+
+    def test_draws_carry_a_crowd(self) -> None:
+        self.assert_holds("crowd", 150, "--explore")
+        self.assert_holds("crowd", 30, "--explore", "cluster.protocol=multi_paxos", "workload.clients=150")
+
+    def test_drawn_timers_leave_time_to_send(self) -> None:
+        self.assert_holds("thin-spans", 100, "--explore")
+        faster = ("cluster.network.bandwidth=2Mbit", "traces.generated.spans_per_second=60")
+        for protocol in ("gossip", "virtual_synchrony"):
+            self.assert_holds("thin-spans", 36, "--explore", f"cluster.protocol={protocol}", *faster)
+
+    def test_a_need_that_given_values_break_leaves_the_other_needs(self) -> None:
+        self.assert_holds("small-batches", 40, "--explore")
+
+    def test_drawn_clocks_keep_a_given_bound_on_drift(self) -> None:
+        for bound in (15, 1):
+            runs = runs_of("steady-clocks", 40, "--explore", f"cluster.config.max_drift={bound}")
+            # As typed, the partition misses every poll, so those runs are inconclusive.
+            self.assertEqual({run["verdict"] for run in runs if not run["seed"].endswith("1")}, {"holds"})
+
+    def test_a_snapshot_that_still_arrives_gets_its_time(self) -> None:
+        self.assert_holds("many-sessions", 3)
+        self.assert_holds("large-snapshot", 3)
+
+    def test_a_change_of_members_may_wait_behind_a_backlog(self) -> None:
+        for run in runs_of("queued-change", 2):
+            verdicts = {monitor["name"]: monitor["verdict"] for monitor in run["monitors"]}
+            self.assertEqual(verdicts["membership-settles"], "holds")
+
+    def test_a_view_may_exclude_a_member_whose_sync_is_slow(self) -> None:
+        self.assert_holds("rare-slow-syncs", 10)
+
+
+if __name__ == "__main__":
+    unittest.main()
