@@ -148,6 +148,7 @@ class Swarm {
   Scenario Draw() {
     if (given_.swarm().explore() && SkewAllowedBy(given_)) SpareClocks(scenario_);
     DrawCluster();
+    if (overloads_link_ && given_.swarm().explore() && !given_.swarm().tiers()) return AsGiven();
     ChooseLoad();
     DrawStorm();
     if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
@@ -164,6 +165,13 @@ class Swarm {
 
  private:
   Stream Of(std::string_view part) { return Stream(chooser_, part); }
+
+  // No draw can carry the given load, so the seed runs without one.
+  [[nodiscard]] Scenario AsGiven() const {
+    Scenario scenario = given_;
+    scenario.clear_swarm();
+    return scenario;
+  }
 
   void DrawCluster();
   void DrawDelays(faultline::scenarios::Cluster& cluster, std::int64_t speedup);
@@ -198,6 +206,7 @@ class Swarm {
   const bool scales_;  // the storm and the timers may have any length
   const SwarmFeatures features_;
   bool has_tiers_ = false;
+  bool overloads_link_ = false;
   Duration timeout_ = 300ms;  // the protocol's recovery timeout, which is the unit of most drawn times
   Duration storm_{};
   core::Needs typed_needs_;  // of the given parameters alone, if the scenario is explored
@@ -325,6 +334,7 @@ void Swarm::DrawConfiguration(faultline::scenarios::Cluster& cluster) {
   }
   if (least != Shortfall{}) drawn = AttemptConfiguration(best, given, cluster);
   CHECK(drawn.has_value());
+  overloads_link_ = least->overloads_link;
   if (!drawn->can_remove) drawn = ClusterWith(given);  // the given faults were validated with the defaults
   const std::vector<core::Parameter>& config = drawn->config;
   needs_ = drawn->needs;

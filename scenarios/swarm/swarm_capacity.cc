@@ -78,6 +78,14 @@ std::uint64_t RoomFor(const GivenLoad& load, Duration round_trip) {
   return std::max((load.clients + kMostDrawnClients - 1) / kMostDrawnClients, for_spans);
 }
 
+// Drawn timers wait for a backlog, so it drains unless the spans alone fill the link. Given timers that expire sooner
+// add copies to it, and those need most of the link.
+bool OverloadsLink(const DrawnCluster& drawn, const GivenLoad& load, Duration sending) {
+  constexpr int kWithCopies = 4;
+  const bool is_hasty = drawn.allowed_round_trip && drawn.round_trip + sending > *drawn.allowed_round_trip;
+  return load.TimeToSend(load.spans_per_second) * (is_hasty ? kWithCopies : 1) > 1s;
+}
+
 // ZAB ends an epoch after `counter_limit` transactions, and refuses the requests that still wait.
 bool HasShortEpochs(const DrawnCluster& drawn, const GivenLoad& load) {
   constexpr std::uint64_t kFewestRounds = 2;
@@ -181,6 +189,7 @@ Shortfall ShortfallOf(const DrawnCluster& drawn, const Scenario& given, const Gi
       .lacks_sessions = needs.clients && load.clients > *needs.clients,
       .has_short_epochs = swarm_capacity::HasShortEpochs(drawn, load),
       .misses_timeout = std::max(needs.request, reply) > timeout,
+      .overloads_link = swarm_capacity::OverloadsLink(drawn, load, sending),
       .lacks_room_for_tiers = drawn.has_tiers && needs.room < kRoomForTiers,
       .lacking_room = room - std::min(room, needs.room),
       .excess_sending = sending - std::clamp(most_sending, core::Duration{}, sending),

@@ -72,6 +72,7 @@ struct Shortfall {
   bool lacks_sessions = false;
   bool has_short_epochs = false;
   bool misses_timeout = false;
+  bool overloads_link = false;  // the backlog of an outage would keep a link full
   bool lacks_room_for_tiers = false;
   std::uint64_t lacking_room = 0;  // in requests
   core::Duration excess_sending{};

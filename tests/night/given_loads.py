@@ -39,6 +39,11 @@ class GivenLoads(unittest.TestCase):
         for protocol in ("gossip", "virtual_synchrony"):
             self.assert_holds("thin-spans", 36, "--explore", f"cluster.protocol={protocol}", *faster)
 
+    def test_no_draw_runs_if_the_given_spans_fill_the_link(self) -> None:
+        full = ("traces.generated.spans_per_second=300", "run.duration=3s")
+        explored, typed = runs_of("thin-spans", 3, "--explore", *full), runs_of("thin-spans", 3, *full)
+        self.assertEqual([run["digest"] for run in explored], [run["digest"] for run in typed])
+
     def test_a_need_that_given_values_break_leaves_the_other_needs(self) -> None:
         self.assert_holds("small-batches", 40, "--explore")
 
