@@ -55,6 +55,16 @@ std::uint64_t SpansPerSecond(const faultline::scenarios::Generated& generated) {
   return std::clamp<std::uint64_t>(SpansPerTrace(generated) * Duration(1s).count() / mean, 1, kMostSpans);
 }
 
+// After an outage, one export may hold all spans of an application, or of a tier.
+std::uint64_t SpansPerExport(const faultline::scenarios::Traces& traces, std::uint64_t spans) {
+  constexpr std::uint64_t kDefaultBatch = 512, kFewestServicesOfRate = 8;
+  if (!traces.tiers().empty()) return std::max<std::uint64_t>(spans, 1);
+  std::uint64_t services = traces.generated().services();
+  if (services == 0) services = traces.generated().spans_per_second() > 0 ? kFewestServicesOfRate : 1;
+  const std::uint64_t batch = traces.exporter().max_batch() > 0 ? traces.exporter().max_batch() : kDefaultBatch;
+  return std::min(spans / services + 1, batch);
+}
+
 bool HasFault(const Scenario& scenario, std::string_view kind) {
   return std::ranges::any_of(scenario.faults(), [kind](const auto& fault) { return fault.kind() == kind; });
 }
@@ -70,11 +80,11 @@ bool HasUnsafeLease(const DrawnCluster& drawn, const Scenario& given) {
          HasFault(given, "change_parameter");
 }
 
-// Clients wait for at most as many turns as drawn clients do. Spans use at most half of the room, so that the backlog
+// Clients wait for at most as many turns as drawn clients do. Exports use at most half of the room, so that the backlog
 // of an outage shrinks (Little's law).
 std::uint64_t RoomFor(const GivenLoad& load, Duration round_trip) {
   const auto milliseconds = static_cast<std::uint64_t>(std::min<Duration>(round_trip, 1h) / 1ms);
-  const std::uint64_t for_spans = 2 * load.spans_per_second * milliseconds / 1000;
+  const std::uint64_t for_spans = 2 * load.spans_per_second * milliseconds / 1000 / load.spans_per_export;
   return std::max((load.clients + kMostDrawnClients - 1) / kMostDrawnClients, for_spans);
 }
 
@@ -116,6 +126,7 @@ GivenLoad GivenLoad::Of(const Scenario& given) {
     load.spans_per_second = swarm_capacity::SpansPerSecond(generated);
     load.spans_per_trace = swarm_capacity::SpansPerTrace(generated);
     load.spans = load.spans_per_second > 0 ? load.spans_per_second * seconds : kMostDrawnTraces * load.spans_per_trace;
+    load.spans_per_export = swarm_capacity::SpansPerExport(given.traces(), load.spans);
     bytes += std::max<std::uint64_t>(generated.span_size(), kSpanBytes + (generated.rich() ? kRich : 0));
   }
   if (const std::uint64_t bandwidth = swarm_capacity::LeastBandwidth(given.cluster()); bandwidth > 0)
@@ -140,7 +151,8 @@ core::Duration GivenLoad::TimeOfRound(const std::vector<core::Parameter>& config
   items = std::max<std::uint64_t>(items, needs.chunk);
   // Without a window, the whole backlog of an outage enters the link at once. That matters if a node awaits an answer.
   const bool awaits_backlog = !has_window && (needs.write_quorum.nodes > 1 || needs.answer);
-  if (spans > 0) return TimeToSend(awaits_backlog ? spans : std::min(items, spans));
+  const bool holds_all = awaits_backlog || items > spans / spans_per_export;
+  if (spans > 0) return TimeToSend(holds_all ? spans : items * spans_per_export);
   return TimeToSend(items + std::max(clients, kMostDrawnClients));
 }
 
@@ -171,13 +183,15 @@ std::optional<std::uint32_t> StatedDrift(const std::vector<core::Parameter>& con
 Shortfall ShortfallOf(const DrawnCluster& drawn, const Scenario& given, const GivenLoad& load) {
   // Timers that allow for a longer round would leave the storm too few rounds to show anything.
   constexpr int kFewestRounds = 50;
+  constexpr std::uint64_t kFewExports = 4;
   const core::Needs& needs = drawn.needs;
   const core::Duration sending = load.TimeOfRound(drawn.config, needs), round_trip = drawn.round_trip + sending;
   const core::Duration timeout = core::ParseDuration(given.workload().timeout()).value_or(core::Duration::max());
   const bool is_crowded = load.clients > kMostDrawnClients || sending > core::Duration{};
   const core::Duration reply = is_crowded ? load.TimeOfReply(needs, round_trip) : core::Duration{};
   const std::uint64_t room = swarm_capacity::RoomFor(load, round_trip + needs.heartbeat);
-  core::Duration most_sending = load.storm / kFewestRounds;
+  core::Duration most_sending =
+      std::max(load.storm / kFewestRounds, load.TimeToSend(kFewExports * load.spans_per_export));
   if (drawn.allowed_round_trip) most_sending = *drawn.allowed_round_trip - drawn.round_trip;
   return {
       .is_invalid = !drawn.is_valid,

@@ -43,8 +43,9 @@ struct GivenLoad {
   std::uint64_t clients = 0;           // 0: drawn
   std::uint64_t spans_per_second = 0;  // 0: drawn, or none
   std::uint64_t spans_per_trace = 0;
-  std::uint64_t spans = 0;  // of the whole storm
-  core::Duration storm{};   // estimated, unless it is given
+  std::uint64_t spans_per_export = 1;  // at most. A protocol treats an export as one entry or update
+  std::uint64_t spans = 0;             // of the whole storm
+  core::Duration storm{};              // estimated, unless it is given
   core::Duration per_item{};
 };
 
