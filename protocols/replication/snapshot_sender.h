@@ -75,7 +75,10 @@ struct SnapshotSender {
 
   // The last chunk is on a channel that resends it, so the snapshot is no longer needed. The attempt may still fail.
   void Release(core::NodeId to) {
-    if (const auto at = unfinished.find(to); at != unfinished.end()) at->second = {at->second.attempts};
+    const auto at = unfinished.find(to);
+    if (at == unfinished.end()) return;
+    at->second.restarts = 0;
+    at->second.copy.reset();
   }
   // The receiver is no longer in a transfer.
   void Finish(core::NodeId to) { unfinished.erase(to); }
