@@ -43,6 +43,7 @@ class GivenLoads(unittest.TestCase):
         full = ("traces.generated.spans_per_second=300", "run.duration=3s")
         explored, typed = runs_of("thin-spans", 3, "--explore", *full), runs_of("thin-spans", 3, *full)
         self.assertEqual([run["digest"] for run in explored], [run["digest"] for run in typed])
+        self.assertIn("drew nothing", json.dumps(explored[1]))
 
     def test_a_need_that_given_values_break_leaves_the_other_needs(self) -> None:
         self.assert_holds("small-batches", 40, "--explore")

@@ -257,13 +257,19 @@ absl::StatusOr<Experiment> DrawnFor(const Experiment& experiment, std::uint64_t 
   const scenarios::LoadedScenario& base = experiment.scenario;
   if (!base.proto.has_swarm()) return experiment;
   const bool explores = base.proto.swarm().explore();
-  if (auto typed = explores && RunsAsTyped(base, seed) ? AsTyped(base) : std::nullopt) {
-    absl::StatusOr<Experiment> one = DrawnFor(WithScenario(experiment, *std::move(typed)), seed, is_compared);
+  const auto as_typed = [&](scenarios::LoadedScenario typed, const std::optional<sim::Note>& why) {
+    absl::StatusOr<Experiment> one = DrawnFor(WithScenario(experiment, std::move(typed)), seed, is_compared);
     if (one.ok()) one->scenario.plan.is_typed_seed = one->scenario.plan.violates_in_some_run = true;
+    if (one.ok() && why) one->notes.push_back(*why);
     return one;
-  }
+  };
+  if (auto typed = explores && RunsAsTyped(base, seed) ? AsTyped(base) : std::nullopt)
+    return as_typed(*std::move(typed), std::nullopt);
   absl::StatusOr<scenarios::LoadedScenario> drawn = Draw(experiment, seed, is_compared);
   if (!drawn.ok()) return drawn.status();
+  const std::optional<sim::Note> undrawn = explores ? NoteIfUndrawn(base, *drawn) : std::nullopt;
+  if (auto typed = undrawn && !base.has_own_swarm ? AsTyped(base) : std::nullopt)
+    return as_typed(*std::move(typed), undrawn);
   const std::vector<sim::Note> lifted = explores ? LeaveOutUnreachable(base, *drawn) : std::vector<sim::Note>{};
   Experiment one = WithScenario(experiment, *std::move(drawn));
   one.notes.insert(one.notes.end(), lifted.begin(), lifted.end());

@@ -126,6 +126,18 @@ bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed) 
 
 std::uint64_t TypedSeedNear(std::uint64_t seed) { return seed - seed % kOneTypedSeedIn + 1; }
 
+std::optional<sim::Note> NoteIfUndrawn(const scenarios::LoadedScenario& explored,
+                                       const scenarios::LoadedScenario& drawn) {
+  if (drawn.proto.faults_size() != explored.proto.faults_size()) return std::nullopt;
+  scenarios::Scenario typed = explored.proto, made = drawn.proto;
+  typed.clear_swarm();
+  typed.mutable_cluster()->clear_nodes();
+  made.mutable_cluster()->clear_nodes();
+  if (typed.SerializeAsString() != made.SerializeAsString()) return std::nullopt;
+  return sim::Note{"swarm.explore",
+                   "drew nothing, since the spans leave a link no room for further faults; this seed runs as typed"};
+}
+
 std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario& explored) {
   scenarios::Scenario typed = explored.proto;
   typed.mutable_swarm()->clear_explore();

@@ -19,6 +19,10 @@ bool RunsAsTyped(const scenarios::LoadedScenario& explored, std::uint64_t seed);
 // A seed that does so, and differs from this one in its last digit.
 std::uint64_t TypedSeedNear(std::uint64_t seed);
 
+// The swarm has drawn nothing, since the typed spans leave a link no room. Returns the note that says so.
+std::optional<sim::Note> NoteIfUndrawn(const scenarios::LoadedScenario& explored,
+                                       const scenarios::LoadedScenario& drawn);
+
 // The scenario without `explore`, and with its own demands. It may still have a swarm of its own. None: it cannot run
 // without the draws.
 std::optional<scenarios::LoadedScenario> AsTyped(const scenarios::LoadedScenario& explored);
