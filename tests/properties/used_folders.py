@@ -123,6 +123,22 @@ class LatestCampaign(Folder):
         self.exits(0, GATEWAY)
         self.exits(1, "merge found")
 
+    def test_a_merge_of_another_build_may_have_fewer_runs_or_violations(self) -> None:
+        self.exits(0, f"{GATEWAY} --corpus a")
+        self.exits(1, "merge all a")
+        self.exits(0, f"{FUZZ} gateway.txtpb --runs 2 --corpus b", program=self.another_build())
+        for line in ("merge all b", "merge all"):
+            self.exits(1, line, " 2 runs ")
+        self.assertTrue(list(self.folder.glob("all/shards/*.replaced")))
+
+    def test_a_known_bug_that_is_far_more_frequent_may_hide_a_new_one(self) -> None:
+        line = "fuzz gateway.txtpb --runs 60 --keep-going --no-verdict --no-shrink"
+        rare = "--set 'faults[1].at=' --set 'faults[1].every=8s..60s'"
+        self.exits(0, f"{line} {rare} --corpus main")
+        self.exits(0, "merge main --baseline main", "1 known")
+        self.exits(0, f"{line} --corpus change")
+        self.exits(2, "merge change --baseline main", "0 new causes", "60 of 60 runs .* may hide")
+
     def test_two_versions_without_an_order_are_refused(self) -> None:
         self.exits(0, f"{GATEWAY} --corpus old")
         self.fix()

@@ -70,13 +70,18 @@ class Merge {
   }
 
   // Rejects an output corpus that has other shards of the same campaign, since runs could then be counted twice.
-  // Also rejects one whose results would be replaced by fewer.
-  absl::Status CheckOut(const Corpus& out) const {
+  // Also rejects one whose results would be replaced by fewer, unless they are of another build. Those are set aside.
+  absl::Status MakeRoomIn(const Corpus& out) const {
     const auto there = out.AllResults();
     if (!there.ok()) return there.status();
+    std::vector<std::string> outdated;
     for (const auto& [name, kept] : *there) {
       const auto merged = campaigns_.find(CampaignOfShard(name));
       if (merged == campaigns_.end()) continue;
+      if (AreOfTwoBuilds(kept, merged->second)) {
+        outdated.push_back(name);
+        continue;
+      }
       if (NameOf(merged->first, merged->second) != name) {
         return absl::InvalidArgumentError(out.folder() + ": has another part of this campaign, " + name +
                                           "; give a new folder as OUT and every part as IN");
@@ -86,7 +91,9 @@ class Merge {
                                         Count(kept.runs, "run") + ", " + Grouped(kept.violated) +
                                         " violated); give a new folder as OUT");
     }
-    return absl::OkStatus();
+    absl::Status status;
+    for (const std::string& name : outdated) status.Update(out.SetAside(name));
+    return status;
   }
 
   absl::Status Write(const Corpus& out) const {
@@ -386,7 +393,7 @@ int MergeCommand(const MergeOptions& options) {
     return PrintErrors(read);
   if (!reads_only) {
     const absl::StatusOr<Corpus> out = Corpus::Open(options.out);
-    absl::Status written = out.ok() ? merge.CheckOut(*out) : out.status();
+    absl::Status written = out.ok() ? merge.MakeRoomIn(*out) : out.status();
     if (written.ok()) written = merge.Write(*out);
     if (!written.ok()) return PrintErrors(written);
   }

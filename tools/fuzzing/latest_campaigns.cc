@@ -167,6 +167,10 @@ absl::Status ReplaceOutdated(const Corpus& corpus, const std::string& name, cons
   return absl::OkStatus();
 }
 
+bool AreOfTwoBuilds(const FuzzResults& earlier, const FuzzResults& results) {
+  return latest_campaigns::IsOfOtherCode(earlier, results, nullptr);
+}
+
 absl::StatusOr<std::string> WhyOutOfDate(const Corpus& corpus, const Corpus::NamedResults& all) {
   for (const auto& [name, results] : all) {
     const std::set<std::string> awaited = corpus.Awaited(name);

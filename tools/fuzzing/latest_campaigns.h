@@ -35,6 +35,9 @@ struct Workplace {
 [[nodiscard]] absl::Status ReplaceOutdated(const Corpus& corpus, const std::string& name, const FuzzResults& results,
                                            const std::set<std::string>& spared, const Workplace* here);
 
+// The program differs, or a file that both have read.
+[[nodiscard]] bool AreOfTwoBuilds(const FuzzResults& earlier, const FuzzResults& results);
+
 // Why the corpus lacks results that its latest commands were to give. Empty: it lacks none.
 [[nodiscard]] absl::StatusOr<std::string> WhyOutOfDate(const Corpus& corpus, const Corpus::NamedResults& all);
 
