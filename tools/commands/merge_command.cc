@@ -246,6 +246,7 @@ absl::StatusOr<std::optional<Baseline>> ReadBaseline(const std::string& folder) 
   for (const auto& [name, results] : *all) {
     const std::string campaign = CampaignOfShard(name);
     baseline.missed += results.missed;
+    baseline.CountViolations(results);
     for (const auto& [run, finding] : results.findings) baseline.causes.insert(finding.cause);
     shares[campaign].insert(shares[campaign].end(), results.shares.begin(), results.shares.end());
     absl::Status read = mixture.Add(*corpus, name, results);

@@ -64,11 +64,32 @@ std::vector<std::string> TargetsWithoutRuns(const FuzzResults& results) {
   return names;
 }
 
+// Only the first violations of a kind get a cause. The others count as known only if they are about as many as before.
+void AddRisenViolations(const FuzzResults& results, const Baseline& baseline, std::vector<std::string>& omissions) {
+  Baseline now;
+  now.CountViolations(results);
+  for (const auto& [kind, unsorted] : results.further) {
+    const auto earlier = baseline.runs.find(kind.first);
+    const std::uint64_t runs = now.runs[kind.first], violated = now.violations[kind];
+    if (earlier == baseline.runs.end() || earlier->second == 0 || runs == 0) continue;
+    const std::uint64_t before = baseline.violations.contains(kind) ? baseline.violations.at(kind) : 0;
+    const auto scaled = [fewer = std::min(runs, earlier->second)](std::uint64_t count, std::uint64_t of) {
+      return static_cast<std::uint64_t>(static_cast<unsigned __int128>(count) * fewer / of);
+    };
+    const std::uint64_t more = scaled(violated, runs), less = scaled(before, earlier->second);
+    if (more <= less || !IsBeyondChance(more, less, results.further.size())) continue;
+    omissions.push_back(scenarios::Printable(
+        kind.first + ": " + Grouped(violated) + " of " + Count(runs, "run") + " violate " + kind.second + ", and " +
+        Grouped(before) + " of " + Grouped(earlier->second) + " did before; the known cause may hide a new one"));
+  }
+}
+
 std::vector<std::string> OmissionsOf(const Review& review, const std::optional<Baseline>& baseline) {
   std::vector<std::string> omissions;
   if (baseline && baseline->is_partial)
     omissions.emplace_back("the baseline has a missing or unfinished shard, so an old bug may look new");
   if (review.failed || !review.roll.complete()) return omissions;
+  if (baseline) AddRisenViolations(*review.results, *baseline, omissions);
   if (review.results->stopped_at_violation) {
     omissions.emplace_back("the campaign stopped at a violation that is no failure; give `fuzz` --keep-going");
   } else if (const std::vector<std::string> idle = TargetsWithoutRuns(*review.results); !idle.empty()) {
@@ -89,6 +110,12 @@ void WriteProportion(FieldWriter& out, std::string_view key, const Proportion& p
 }
 
 }  // namespace
+
+void Baseline::CountViolations(const FuzzResults& results) {
+  for (const auto& [target, total] : results.demands) runs[target] += total.runs;
+  for (const auto& [run, finding] : results.findings) ++violations[{finding.target, finding.monitor}];
+  for (const auto& [kind, count] : results.further) violations[kind] += count;
+}
 
 std::uint64_t Review::CountOf(Status status) const { return std::ranges::count(causes, status, &Cause::status); }
 

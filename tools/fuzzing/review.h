@@ -25,6 +25,10 @@ struct Baseline {
   std::uint64_t missed = 0;
   std::map<std::string, CampaignCounters> counters{};  // by campaign
   bool is_partial = false;                             // a shard is missing or unfinished
+  std::map<std::string, std::uint64_t> runs{};         // by target
+  std::map<FuzzResults::Kind, std::uint64_t> violations{};
+
+  void CountViolations(const FuzzResults& results);
 };
 
 struct Review {
