@@ -76,6 +76,10 @@ std::string WhyUntested(const sim::Plan& plan, const sim::Report& report, const 
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (shortfall.monitor.empty() && !shortfall.untested) return shortfall.text;
   }
+  for (const sim::Demand& demand : report.demands) {
+    const bool is_of_kind = demand.kind == sim::Demand::Kind::kAnswer && demand.scope == sim::Demand::Scope::kSomeRun;
+    if (is_of_kind && demand.met == 0) return demand.obstacle;
+  }
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
   if (own == report.monitors.end())
     return report.as_expected && monitor == sim::kNoCrash ? "" : monitor + " no longer applies to this scenario";

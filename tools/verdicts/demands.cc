@@ -45,6 +45,7 @@ std::vector<sim::Demand> DemandsOf(const sim::Plan& plan) {
   demand(kCheck, "", kEachRun);
 
   demand(kAnswer, kRequests, kEachRun);
+  demand(kAnswer, kEachKindOfRequest, kSomeRun);
   if (plan.programs && !is_lone_test) demand(kAnswer, kOutput, kEachRun);
   demand(kStoredSpan, "", kEachRun);
   demand(kStoredSpan, "", kSomeRun);

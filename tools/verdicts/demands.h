@@ -21,6 +21,8 @@ namespace tools::verdicts {
 inline constexpr std::string_view kEach = "*";
 // The subjects of Demand::Kind::kAnswer, beside the operations and members of programs.
 inline constexpr std::string_view kRequests = "request", kOutput = "output";
+// This one becomes "reads" and "writes", so that a store cannot pass by serving only one of them.
+inline constexpr std::string_view kEachKindOfRequest = "kinds";
 
 // Of Demand::Kind::kStoredSpan: only the seeds that run an explored scenario as typed can meet it.
 inline constexpr std::string_view kAsTyped = "as typed";

@@ -12,6 +12,7 @@
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
+#include "sim/service_levels.h"
 #include "tools/verdicts/demands.h"
 
 namespace tools::verdicts {
@@ -119,11 +120,9 @@ class Counter {
 
   void CountAnswers(const Demand& demand) {
     if (demand.subject == kRequests) {
-      const auto awaits_answers = [](const sim::MonitorReport& monitor) {
-        return invariants::HasTraits(monitor.name, invariants::kOfHealedCore | invariants::kOfService);
-      };
-      if (report_.requests && std::ranges::any_of(report_.monitors, awaits_answers))
-        Add(demand, report_.requests->answered, "no request was answered").is_unfinished = true;
+      if (OwesAnswers()) Add(demand, report_.requests->answered, "no request was answered").is_unfinished = true;
+    } else if (demand.subject == kEachKindOfRequest) {
+      if (OwesAnswers() && report_.levels && !plan_.programs) CountKinds(demand);
     } else if (demand.subject == kOutput) {
       const std::string why = WhyProgramsIdled();
       Add(demand, why.empty() ? 1 : 0, why).is_unfinished = true;
@@ -134,6 +133,21 @@ class Counter {
         added.is_unfinished = true;
         added.is_after_healing = one.kind != Evidence::Kind::kOperation;
       }
+    }
+  }
+
+  [[nodiscard]] bool OwesAnswers() const {
+    return report_.requests && std::ranges::any_of(report_.monitors, [](const sim::MonitorReport& monitor) {
+             return invariants::HasTraits(monitor.name, invariants::kOfHealedCore | invariants::kOfService);
+           });
+  }
+
+  void CountKinds(const Demand& demand) {
+    for (const sim::ServiceLevel& level : report_.levels->services) {
+      if (level.kind == sim::RequestKind::kAny || !level.region.empty()) continue;
+      if (level.answered + level.failed + level.excused == 0) continue;
+      const std::string kind(sim::kRequestKindNames.at(static_cast<std::size_t>(level.kind)));
+      AddOf(kind, demand, level.answered, "no " + kind + " were answered");
     }
   }
 

@@ -160,12 +160,12 @@ bool LacksEffect(const sim::Report& report) {
   });
 }
 
-// A hopeless shortfall is often the cause of the others.
+// An invariant that is hopeless is often the reason why another one is undecided.
 std::string Unfinished(const sim::Report& report) {
-  auto first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::is_hopeless);
-  if (first == report.shortfalls.end()) first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::unfinished);
+  const auto first = std::ranges::find_if(report.shortfalls, &sim::Shortfall::unfinished);
   if (report.as_expected || first == report.shortfalls.end()) return "";
-  return ShortfallText(*first);
+  const auto hopeless = std::ranges::find_if(report.shortfalls, &sim::Shortfall::is_hopeless);
+  return ShortfallText(first->monitor.empty() || hopeless == report.shortfalls.end() ? *first : *hopeless);
 }
 
 std::string DoubtAbout(const sim::Report& report) {

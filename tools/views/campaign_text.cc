@@ -16,6 +16,8 @@ std::string UnmetText(const DemandName& demand) {
   switch (demand.kind) {
     case Kind::kCheck:
       return "no run checked " + subject;
+    case Kind::kAnswer:
+      return "no run answered any of its " + subject;
     case Kind::kStoredSpan:
       return subject == verdicts::kAsTyped ? "the scenario as typed stored no span, under any of its seeds"
                                            : "runs lost spans, and none stored any";

@@ -1,11 +1,15 @@
 // A broken pipeline must not pass as bad luck, and a withheld fault must not fail a campaign.
+#include <cstdint>
 #include <string>
+#include <utility>
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "sim/service_levels.h"
 #include "tests/harness/workspace.h"
 #include "tools/experiments/casting.h"
 #include "tools/verdicts/campaign_verdict.h"
+#include "tools/verdicts/verdict.h"
 
 namespace one_judge_test {
 namespace {
@@ -73,6 +77,25 @@ TEST_F(OneJudge, AnExcusedStallIsToleratedOnlyIfItsClientsNeedMoreTime) {
   EXPECT_FALSE(tools::IsHopeless(impatient));
   EXPECT_TRUE(tools::IsHopeless(run(
       R"(cluster { protocol: "raft" config { key: "sessions" value: "1" } } workload { clients: 30 think: "1ms" })")));
+}
+
+TEST_F(OneJudge, AStoreThatAnswersOnlyReadsPassesNoCampaign) {
+  Write("store.txtpb", R"(cluster { protocol: "raft" } workload { clients: 2 } run { duration: "2s" })");
+  const tools::Experiment experiment = tools::PrepareOn("", Path("store.txtpb"), {}, "").value();
+  const auto code_of = [&](bool answers_writes) {
+    tools::TargetTotals totals;
+    for (const std::uint64_t seed : {1, 2}) {
+      sim::Report report = tools::Run(experiment, {.seed = seed}).value();
+      for (sim::ServiceLevel& level : report.levels->services) {
+        if (level.kind == sim::RequestKind::kWrite && !answers_writes) level.failed += std::exchange(level.answered, 0);
+      }
+      tools::Judge(experiment.scenario.plan, report);
+      totals.Add(seed, report);
+    }
+    return tools::JudgeCampaign({{"", totals}}, {}).exit_code;
+  };
+  EXPECT_EQ(code_of(true), 0);
+  EXPECT_EQ(code_of(false), 2);
 }
 
 TEST_F(OneJudge, AWithheldFaultIsNoDemand) {
