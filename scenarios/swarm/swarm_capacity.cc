@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <initializer_list>
 #include <limits>
 #include <string>
 #include <string_view>
@@ -28,13 +29,19 @@ std::optional<std::uint64_t> CountIn(const std::vector<core::Parameter>& config,
 }
 
 // In bytes per second. 0: all links are unlimited.
-std::uint64_t LeastBandwidth(const faultline::scenarios::Cluster& cluster) {
+std::uint64_t LeastBandwidth(std::initializer_list<const faultline::scenarios::Link*> links) {
   std::uint64_t least = 0;
-  for (const auto* link : {&cluster.network(), &cluster.clients(), &cluster.exports()}) {
+  for (const auto* link : links) {
     const std::uint64_t rate = link->bandwidth().empty() ? 0 : core::ParseByteRate(link->bandwidth()).value_or(0);
     if (rate > 0 && (least == 0 || rate < least)) least = rate;
   }
   return least;
+}
+
+Duration TimeOf(std::uint64_t items, Duration per_item) {
+  if (per_item == Duration{}) return {};
+  const auto most = static_cast<std::uint64_t>(kLongestSending / per_item) + 1;
+  return per_item * static_cast<std::int64_t>(std::min(items, most));
 }
 
 // An operation makes half of its most calls on average, rounded up.
@@ -103,6 +110,12 @@ bool HasShortEpochs(const DrawnCluster& drawn, const GivenLoad& load) {
   return limit && load.clients > kMostDrawnClients && *limit < kFewestRounds * load.clients;
 }
 
+// Local reads are only sequentially consistent, and the search for such an order grows quickly with the clients.
+bool OutgrowsChecker(const DrawnCluster& drawn, const GivenLoad& load) {
+  constexpr std::uint64_t kMostClients = 100;
+  return load.clients > kMostClients && std::ranges::count(drawn.config, core::Parameter{"reads", "local"}) > 0;
+}
+
 // A snapshot has a piece for each key and for each client's session.
 bool HasLongTransfers(const core::Needs& needs, const faultline::scenarios::Workload& workload) {
   constexpr std::uint64_t kMostChunks = 64 + kMostDrawnClients;  // as with the most keys that a swarm draws
@@ -129,15 +142,19 @@ GivenLoad GivenLoad::Of(const Scenario& given) {
     load.spans_per_export = swarm_capacity::SpansPerExport(given.traces(), load.spans);
     bytes += std::max<std::uint64_t>(generated.span_size(), kSpanBytes + (generated.rich() ? kRich : 0));
   }
-  if (const std::uint64_t bandwidth = swarm_capacity::LeastBandwidth(given.cluster()); bandwidth > 0)
-    load.per_item = std::max(sim::TimeToSend(bytes, bandwidth), core::Duration{1});
+  const auto time_at = [bytes](std::uint64_t bandwidth) {
+    return bandwidth == 0 ? core::Duration{} : std::max(sim::TimeToSend(bytes, bandwidth), core::Duration{1});
+  };
+  const faultline::scenarios::Cluster& cluster = given.cluster();
+  load.per_item = time_at(swarm_capacity::LeastBandwidth({&cluster.network(), &cluster.clients(), &cluster.exports()}));
+  load.per_item_between_nodes = time_at(swarm_capacity::LeastBandwidth({&cluster.network()}));
   return load;
 }
 
-core::Duration GivenLoad::TimeToSend(std::uint64_t items) const {
-  if (per_item == core::Duration{}) return {};
-  const auto most = static_cast<std::uint64_t>(swarm_capacity::kLongestSending / per_item) + 1;
-  return per_item * static_cast<std::int64_t>(std::min(items, most));
+core::Duration GivenLoad::TimeToSend(std::uint64_t items) const { return swarm_capacity::TimeOf(items, per_item); }
+
+core::Duration GivenLoad::TimeBetweenNodes(std::uint64_t items) const {
+  return swarm_capacity::TimeOf(items, per_item_between_nodes);
 }
 
 // A sender that hears nothing for a round sends its items again. If the first copies still wait for the link, each
@@ -152,8 +169,8 @@ core::Duration GivenLoad::TimeOfRound(const std::vector<core::Parameter>& config
   // Without a window, the whole backlog of an outage enters the link at once. That matters if a node awaits an answer.
   const bool awaits_backlog = !has_window && (needs.write_quorum.nodes > 1 || needs.answer);
   const bool holds_all = awaits_backlog || items > spans / spans_per_export;
-  if (spans > 0) return TimeToSend(holds_all ? spans : items * spans_per_export);
-  return TimeToSend(items + std::max(clients, kMostDrawnClients));
+  if (spans > 0) return TimeBetweenNodes(holds_all ? spans : items * spans_per_export);
+  return TimeBetweenNodes(items + std::max(clients, kMostDrawnClients));
 }
 
 std::int64_t GivenLoad::Turns(std::uint64_t room) const {
@@ -165,7 +182,9 @@ std::int64_t GivenLoad::Turns(std::uint64_t room) const {
 // A batch that another overtakes may wait for the next heartbeat, and the later turns of a crowd wait with it.
 core::Duration GivenLoad::TimeOfReply(const core::Needs& needs, core::Duration round_trip) const {
   const std::int64_t turns = Turns(needs.room), held_up = clients > kMostDrawnClients ? turns - 1 : 0;
-  return RoundTripsOfReply(turns) * round_trip + 2 * held_up * needs.heartbeat;
+  constexpr int kItemsOfReply = 4;  // on the caller's link: a request and its reply, each after a copy
+  const core::Duration own_link = kItemsOfReply * (per_item - per_item_between_nodes);
+  return RoundTripsOfReply(turns) * round_trip + 2 * held_up * needs.heartbeat + own_link;
 }
 
 std::string GivenLoad::ShareOfOrders(const std::string& drawn) const {
@@ -191,7 +210,7 @@ Shortfall ShortfallOf(const DrawnCluster& drawn, const Scenario& given, const Gi
   const core::Duration reply = is_crowded ? load.TimeOfReply(needs, round_trip) : core::Duration{};
   const std::uint64_t room = swarm_capacity::RoomFor(load, round_trip + needs.heartbeat);
   core::Duration most_sending =
-      std::max(load.storm / kFewestRounds, load.TimeToSend(kFewExports * load.spans_per_export));
+      std::max(load.storm / kFewestRounds, load.TimeBetweenNodes(kFewExports * load.spans_per_export));
   if (drawn.allowed_round_trip) most_sending = *drawn.allowed_round_trip - drawn.round_trip;
   return {
       .is_invalid = !drawn.is_valid,
@@ -202,6 +221,7 @@ Shortfall ShortfallOf(const DrawnCluster& drawn, const Scenario& given, const Gi
       .has_obstacle = given.swarm().explore() && !needs.obstacle.empty() && drawn.given_needs.obstacle.empty(),
       .lacks_sessions = needs.clients && load.clients > *needs.clients,
       .has_short_epochs = swarm_capacity::HasShortEpochs(drawn, load),
+      .outgrows_checker = swarm_capacity::OutgrowsChecker(drawn, load),
       .misses_timeout = std::max(needs.request, reply) > timeout,
       .overloads_link = swarm_capacity::OverloadsLink(drawn, load, sending),
       .lacks_room_for_tiers = drawn.has_tiers && needs.room < kRoomForTiers,

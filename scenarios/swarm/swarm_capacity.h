@@ -31,6 +31,8 @@ struct GivenLoad {
 
   // The time for the thinnest link to send this many items. 0 without a bandwidth.
   [[nodiscard]] core::Duration TimeToSend(std::uint64_t items) const;
+  // The same for a link between two nodes. Each caller has links of its own, which carry no rounds.
+  [[nodiscard]] core::Duration TimeBetweenNodes(std::uint64_t items) const;
   // The longest time for which the items of one round may delay an answer under this configuration.
   [[nodiscard]] core::Duration TimeOfRound(const std::vector<core::Parameter>& config, const core::Needs& needs) const;
   // How many rounds a request may wait for its turn, if the protocol has room for so many requests. At least 1.
@@ -46,7 +48,7 @@ struct GivenLoad {
   std::uint64_t spans_per_export = 1;  // at most. A protocol treats an export as one entry or update
   std::uint64_t spans = 0;             // of the whole storm
   core::Duration storm{};              // estimated, unless it is given
-  core::Duration per_item{};
+  core::Duration per_item{}, per_item_between_nodes{};
 };
 
 // One draw of a protocol's configuration, and the cluster that it would run on.
@@ -72,6 +74,7 @@ struct Shortfall {
   bool has_obstacle = false;
   bool lacks_sessions = false;
   bool has_short_epochs = false;
+  bool outgrows_checker = false;
   bool misses_timeout = false;
   bool overloads_link = false;  // the backlog of an outage would keep a link full
   bool lacks_room_for_tiers = false;

@@ -45,6 +45,11 @@ class GivenLoads(unittest.TestCase):
         self.assertEqual([run["digest"] for run in explored], [run["digest"] for run in typed])
         self.assertIn("drew nothing", json.dumps(explored[1]))
 
+    def test_a_thin_link_of_the_callers_does_not_slow_the_protocol(self) -> None:
+        self.assert_holds("thin-clients", 30, "--explore")
+        idle = [run for run in runs_of("thin-exports", 30, "--explore") if run["verdict"] != "holds"]
+        self.assertLessEqual(len(idle), 1)
+
     def test_a_need_that_given_values_break_leaves_the_other_needs(self) -> None:
         self.assert_holds("small-batches", 40, "--explore")
 
