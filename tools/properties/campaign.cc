@@ -95,8 +95,10 @@ scenarios::SeedFile DrawCase(const Target& target, std::uint64_t bits, bool is_f
     made.failure = campaign::WhyFailsAlone(drawn.scenario.plan, report);
     if (report.violation && !report.as_expected) made.invariant = report.violation->monitor;
   }
-  made.command = absl::StrCat(Suggest("run"), " ", ShellQuoted(target.scenario), " --protocol ",
-                              ShellQuoted(target.protocol), SetWords(target.overrides), " --seed ", seed);
+  // `faultline` itself lacks the user's protocols.
+  const std::string run = searched->protocol->origin == Origin::kShipped ? Suggest("run") : "YOUR-PROGRAM run";
+  made.command = absl::StrCat(run, " ", ShellQuoted(target.scenario), " --protocol ", ShellQuoted(target.protocol),
+                              SetWords(target.overrides), " --seed ", seed);
   TargetTotals alone;
   alone.Add(made.earlier, report);
   current.recent.push_front({std::move(made), name, campaign::FingerprintOfFile(file), std::move(alone)});
