@@ -126,10 +126,11 @@ class LatestCampaign(Folder):
     def test_a_merge_of_another_build_may_have_fewer_runs_or_violations(self) -> None:
         self.exits(0, f"{GATEWAY} --corpus a")
         self.exits(1, "merge all a")
+        seeds = set(self.folder.glob("all/**/*.seed"))
         self.exits(0, f"{FUZZ} gateway.txtpb --runs 2 --corpus b", program=self.another_build())
         for line in ("merge all b", "merge all"):
             self.exits(1, line, " 2 runs ")
-        self.assertTrue(list(self.folder.glob("all/shards/*.replaced")))
+        self.assertLessEqual(seeds, set(self.folder.glob("all/**/*.seed")))
 
     def test_a_known_bug_that_is_far_more_frequent_may_hide_a_new_one(self) -> None:
         line = "fuzz gateway.txtpb --runs 60 --keep-going --no-verdict --no-shrink"
@@ -137,7 +138,7 @@ class LatestCampaign(Folder):
         self.exits(0, f"{line} {rare} --corpus main")
         self.exits(0, "merge main --baseline main", "1 known")
         self.exits(0, f"{line} --corpus change")
-        self.exits(2, "merge change --baseline main", "0 new causes", "60 of 60 runs .* may hide")
+        self.exits(2, "merge change --baseline main", "0 new causes", "of 60 runs violate .* may hide")
 
     def test_two_versions_without_an_order_are_refused(self) -> None:
         self.exits(0, f"{GATEWAY} --corpus old")

@@ -70,7 +70,7 @@ class Merge {
   }
 
   // Rejects an output corpus that has other shards of the same campaign, since runs could then be counted twice.
-  // Also rejects one whose results would be replaced by fewer, unless they are of another build. Those are set aside.
+  // Also rejects one whose results would be replaced by fewer, unless they are of another build, and so out of date.
   absl::Status MakeRoomIn(const Corpus& out) const {
     const auto there = out.AllResults();
     if (!there.ok()) return there.status();

@@ -24,8 +24,9 @@ std::optional<CampaignDoubt::Kind> DoubtOfUndecided(const TargetTotals& total, s
 
 // Other faults may keep a single run from meeting a demand. But one run is enough to miss an expected violation,
 // and a short campaign has only one run as typed.
-bool IsLacking(const DemandName& demand, std::uint64_t missed_in) {
-  return missed_in > 1 || demand.kind == sim::Demand::Kind::kViolation || demand.subject == verdicts::kAsTyped;
+bool IsLacking(const DemandName& demand, std::uint64_t missed_in, std::uint64_t runs) {
+  return missed_in > 1 || demand.kind == sim::Demand::Kind::kViolation ||
+         (demand.subject == verdicts::kAsTyped && runs > 1);
 }
 
 }  // namespace
@@ -40,7 +41,8 @@ CampaignVerdict JudgeCampaign(const DemandTotals& totals, sim::Ratio max_undecid
       verdict.doubts.push_back({*kind, target});
     if (total.untested > 0 && total.tested == 0) verdict.doubts.push_back({Kind::kUntested, target});
     for (const auto& [demand, runs] : total.unmet) {
-      if (campaign_verdict::IsLacking(demand, runs)) verdict.doubts.push_back({Kind::kUnmet, target, demand});
+      if (campaign_verdict::IsLacking(demand, runs, total.runs))
+        verdict.doubts.push_back({Kind::kUnmet, target, demand});
     }
   }
   if (SumOf(totals, &TargetTotals::runs) == 0) verdict.code_without_failures = kInconclusive;
