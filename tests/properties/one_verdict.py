@@ -39,7 +39,8 @@ def gateway(dice, tier="", exporter="", more=""):
 
 
 def stop(dice, targets, lasts="500ms", kinds=("crash", "shutdown", "pause")):
-    return f'faults {{ kind: "{dice.choice(kinds)}" at: "{dice.choice((1, 2))}s" lasts: "{lasts}" targets: "{targets}" }}\n'
+    kind, at = dice.choice(kinds), dice.choice((1, 2))
+    return f'faults {{ kind: "{kind}" at: "{at}s" lasts: "{lasts}" targets: "{targets}" }}\n'
 
 
 def rarely_long(dice, targets):
@@ -72,7 +73,8 @@ def rarely_broken(dice):
     lossy = gateway(dice, exporter='give_up: "12s"', more=limit)
     wedged = gateway(dice, 'exporters { sending_queue { sizer: "items" queue_size: 60 } }',
                      'schedule_delay: "1s" give_up: "never"', limit)
-    return dice.choice([Case(text, status, runs=RARE_RUNS, explores=False) for text, status in ((lossy, 1), (wedged, 2))])
+    text, status = dice.choice(((lossy, 1), (wedged, 2)))
+    return Case(text, status, runs=RARE_RUNS, explores=False)
 
 
 def check(user, name, case, dice):

@@ -13,10 +13,10 @@ from pathlib import Path
 from user_program import User, printed, want
 
 FIELD = Path(__file__).resolve().parents[1] / "testdata/field"
-WRONG = ("", "resend", "resend=3", "slower", "slower=3", "slower=9", "write_late", "write_late,resend", "mute", "silent",
-         "write,mute", "write,silent", "write,throw=3", "write,but_multiples_of=2", "write,but_multiples_of=5",
-         "write,but_on_node=1", "write,but_on_node=2", "write,but_on_node=3", "write,only_from=900000",
-         "write,but_multiples_of=3,slower")
+WRONG = ("", "resend", "resend=3", "slower", "slower=3", "slower=9", "write_late", "write_late,resend", "mute",
+         "silent", "write,mute", "write,silent", "write,throw=3", "write,but_multiples_of=2",
+         "write,but_multiples_of=5", "write,but_multiples_of=3,slower",
+         "write,but_on_node=1", "write,but_on_node=2", "write,but_on_node=3", "write,only_from=900000")
 RIGHT = ("write", "write,resend", "write,resend=3", "write,slower", "write,slower=3", "write,write_late", "only_own",
          "only_own,resend", "deaf", "write,only_own")
 HIGHEST = """cluster { protocol: "highest" nodes: 3 network { latency: "1ms..10ms" } }
