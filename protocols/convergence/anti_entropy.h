@@ -130,6 +130,14 @@ struct AntiEntropy {
     return true;
   }
 
+  // Tells a writer that we have its update. A large context for each waiting client could fill a thin link, and the
+  // late answers would bring more retries. So a marked context then names only that update.
+  template <class Env>
+  void Confirm(core::NodeId writer, const Dot& dot, Env& env) const {
+    if (!IsLarge(context())) return env.Send(writer, Ack<M>{{}, false, PartialContext::Of(context(), {})});
+    env.Send(writer, Ack<M>{{}, false, PartialContext::Of({Marked(), {dot}}, {})});
+  }
+
   // Call it in each period of the node's timer that has no Tell.
   void Tick() {
     ticks += IsLarge(context()) ? 1 : 0;
@@ -178,6 +186,7 @@ struct AntiEntropy {
   }
   template <class Env>
   void On(core::NodeId from, const Ack<M>& m, Env& env) {
+    if (IsMarked(m.known.told.all)) return replica.Hear(from, {{}, m.known.told.exceptions}, env);
     const std::optional<CausalContext> theirs = m.known.CompletedBy(context());
     Take(from, m.updates, m.all ? theirs : std::nullopt, env);
     if (!theirs) return;

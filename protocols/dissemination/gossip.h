@@ -145,9 +145,8 @@ struct NodeOf {
   void On(NodeId from, const Rumour& m, Env& env) {
     if (anti_entropy.Learn(from, m.update, env)) Spread(m.update, env);
     // The writer may be counting acknowledgements.
-    if (from == core::NodeOfWriter(m.update.dot.node) && convergence::AcksOf(env.config()) > 1) {
-      env.Send(from, Ack{{}, false, convergence::PartialContext::Of(anti_entropy.context(), {})});
-    }
+    if (from == core::NodeOfWriter(m.update.dot.node) && convergence::AcksOf(env.config()) > 1)
+      anti_entropy.Confirm(from, m.update.dot, env);
   }
 
   // --- commands in messages --------------------------------------------------------------------

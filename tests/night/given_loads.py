@@ -39,6 +39,9 @@ class GivenLoads(unittest.TestCase):
         for protocol in ("gossip", "virtual_synchrony"):
             self.assert_holds("thin-spans", 36, "--explore", f"cluster.protocol={protocol}", *faster)
 
+    def test_gossip_confirms_the_writes_of_a_crowd_without_filling_a_link(self) -> None:
+        self.assert_holds("gossip-gaps", 20, "run.max_events=40000")
+
     def test_no_draw_runs_if_the_given_spans_fill_the_link(self) -> None:
         full = ("traces.generated.spans_per_second=300", "run.duration=3s")
         explored, typed = runs_of("thin-spans", 3, "--explore", *full), runs_of("thin-spans", 3, *full)
