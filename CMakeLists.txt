@@ -32,7 +32,9 @@ if(CCACHE AND NOT FAULTLINE_PROFILE)
   # Checkouts share their objects, as long as no source has an absolute path (tools/cmake/unity.cmake). Precompiled
   # headers need the sloppiness settings. They also need CCACHE_DEPEND: after a change of only comments, ccache would
   # return the old result, in which `#pragma once` does not recognise the changed file.
-  set(CACHE_SETTINGS CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_DEPEND=true CCACHE_SLOPPINESS=pch_defines,time_macros)
+  # Without the last two, ccache 4.7 forgets a header that is less than a second old, and reuses the object with any other.
+  set(CACHE_SETTINGS CCACHE_BASEDIR=${PROJECT_SOURCE_DIR} CCACHE_DEPEND=true
+    CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime)
   if(EXISTS ${PROJECT_SOURCE_DIR}/build/developer)
     list(APPEND CACHE_SETTINGS CCACHE_MAXSIZE=20G)  # room for all presets
   endif()

@@ -181,6 +181,11 @@ set_tests_properties(bootstrap PROPERTIES TIMEOUT 120)
 add_test(NAME other_abseil COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/other_abseil.sh ${CMAKE_BINARY_DIR} ${absl_DIR})
 set_tests_properties(other_abseil PROPERTIES LABELS slow)
 
+if(CACHE_SETTINGS AND CMAKE_CXX_COMPILER_ID STREQUAL GNU AND LINUX)
+  add_test(NAME compiler_cache COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/compiler_cache.sh ${CCACHE} ${CACHE_SETTINGS})
+  set_tests_properties(compiler_cache PROPERTIES LABELS slow)
+endif()
+
 add_test(NAME embedding COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/examples/embedding.sh ${CMAKE_SOURCE_DIR})
 set_tests_properties(embedding PROPERTIES LABELS slow)
 
