@@ -1,7 +1,8 @@
 // Rulings for work that is still pending at the end of a run. It is a violation only if the run had the time that its
-// settings need (sim/time_bounds.h), and has stopped making progress. Otherwise the invariant is undecided.
+// settings need (sim/liveness/time_bounds.h), and has stopped making progress. Otherwise the invariant is undecided.
 //
-// Each ruling says whether the work has stalled or shrinks. By that, a run may give itself more time (sim/more_time.h).
+// Each ruling says whether the work has stalled or shrinks. By that, a run may give itself more time
+// (sim/liveness/more_time.h).
 #pragma once
 
 #include <algorithm>

@@ -5,14 +5,14 @@
 #include <array>
 
 #include "protocols/core/text.h"
-#include "sim/calm.h"
+#include "sim/liveness/calm.h"
+#include "sim/liveness/service_rule.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
 #include "sim/service_levels.h"
-#include "sim/service_rule.h"
 #include "sim/settle.h"
 #include "sim/targets.h"
-#include "sim/time_bounds.h"
 #include "sim/timeliness.h"
 
 namespace sim {

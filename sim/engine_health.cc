@@ -4,9 +4,9 @@
 // So members count as healthy only while every other member is down, paused or cut off from them in both directions.
 #include <algorithm>
 
-#include "sim/calm.h"
 #include "sim/engine.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/calm.h"
+#include "sim/liveness/time_bounds.h"
 
 namespace sim {
 

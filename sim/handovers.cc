@@ -6,8 +6,8 @@
 
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/quorum.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/model/distribution.h"
-#include "sim/time_bounds.h"
 
 namespace sim {
 namespace {

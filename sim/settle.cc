@@ -1,5 +1,5 @@
 #include "sim/settle.h"
-#include "sim/service_rule.h"
+#include "sim/liveness/service_rule.h"
 
 #include <algorithm>
 #include <cstddef>

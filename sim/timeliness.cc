@@ -2,7 +2,7 @@
 
 #include <cstdint>
 
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 
 namespace sim {
 

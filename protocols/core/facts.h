@@ -62,7 +62,7 @@ struct InCore {};
 struct Timely {};
 // A client's request reached this node after the storm.
 struct LateRequest {};
-// The storm goes on, but no fault is open, every disk is intact and the network is timely (sim/calm.h).
+// The storm goes on, but no fault is open, every disk is intact and the network is timely (sim/liveness/calm.h).
 struct Calm {
   core::TrueTime from{};      // by then the nodes have had time to recover from earlier faults
   core::Duration recovery{};  // the protocol's recovery timeout
@@ -128,9 +128,9 @@ struct LossesAllowed {
   std::uint32_t parts_per_billion{};
   bool awaits_late_spans{};  // a span that its application gave up may yet arrive, so only the end shows its loss
 };
-// How long a correct run may need after the storm (sim/time_bounds.h), and how long the scenario gives it. Announced at
-// the start of the run. Announced again when a core has healed, since faults may have effects that outlast the storm,
-// and whenever a run without `run.settle` gets more time.
+// How long a correct run may need after the storm (sim/liveness/time_bounds.h), and how long the scenario gives it.
+// Announced at the start of the run. Announced again when a core has healed, since faults may have effects that outlast
+// the storm, and whenever a run without `run.settle` gets more time.
 struct TimeToSettle {
   core::Duration needed{};  // until every client or exporter is served; 0: unknown
   core::Duration given{};

@@ -8,8 +8,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/tier_block.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/model/tcp_timeouts.h"
-#include "sim/time_bounds.h"
 
 namespace scenarios {
 namespace {

@@ -8,7 +8,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/quorum.h"
 #include "sim/fault.h"
-#include "sim/service_rule.h"
+#include "sim/liveness/service_rule.h"
 
 namespace sim {
 namespace {

@@ -5,7 +5,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 
 namespace sim {
 

@@ -8,8 +8,8 @@
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/params.h"
-#include "sim/calm.h"
 #include "sim/fault.h"
+#include "sim/liveness/calm.h"
 
 namespace tools {
 namespace {

@@ -2,9 +2,9 @@
 
 #include <cstdint>
 
-#include "sim/calm.h"
 #include "sim/fault.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/calm.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/timeliness.h"
 
 namespace tools {

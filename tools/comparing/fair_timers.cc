@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/needs.h"
 #include "protocols/core/types.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 #include "tools/binding/availability.h"
 #include "tools/experiments/timeouts.h"
 

@@ -8,8 +8,8 @@
 #include "invariants/consistency/convergence.h"
 #include "invariants/consistency/judgement.h"
 #include "protocols/core/types.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/plan.h"
-#include "sim/time_bounds.h"
 
 namespace tools {
 namespace {

@@ -11,7 +11,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
 #include "sim/fault.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 #include "tools/experiments/experiment.h"
 
 namespace tools {

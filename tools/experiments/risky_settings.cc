@@ -10,7 +10,7 @@
 #include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/params.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 #include "tools/experiments/caveats.h"
 #include "tools/experiments/timeouts.h"
 

@@ -4,9 +4,9 @@
 
 #include <string>
 
+#include "sim/liveness/time_bounds.h"
 #include "sim/plan.h"
 #include "sim/report.h"
-#include "sim/time_bounds.h"
 #include "tools/binding/catalog.h"
 
 namespace tools {

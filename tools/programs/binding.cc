@@ -5,9 +5,9 @@
 #include <optional>
 #include <vector>
 
+#include "sim/liveness/time_bounds.h"
 #include "sim/programs/report.h"
 #include "sim/run.h"
-#include "sim/time_bounds.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/computer.h"
 #include "tools/programs/facts/fact_rules.h"

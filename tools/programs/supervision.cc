@@ -13,9 +13,9 @@
 #include "absl/strings/str_cat.h"
 #include "sim/engine.h"
 #include "sim/fault.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/pattern.h"
 #include "sim/programs/capture.h"
-#include "sim/time_bounds.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {

@@ -13,8 +13,8 @@
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
 #include "protocols/core/facts/member_facts.h"
-#include "sim/observers/disturbances.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/disturbances.h"
+#include "sim/liveness/time_bounds.h"
 #include "tools/experiments/experiment.h"
 
 namespace tools::promises_test {

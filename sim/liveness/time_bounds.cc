@@ -1,4 +1,4 @@
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 
 #include <algorithm>
 #include <array>

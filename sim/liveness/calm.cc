@@ -1,11 +1,11 @@
-#include "sim/calm.h"
+#include "sim/liveness/calm.h"
 
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
 
 #include "sim/fault.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/timeliness.h"
 
 namespace sim {

@@ -1,10 +1,10 @@
-#include "sim/more_time.h"
+#include "sim/liveness/more_time.h"
 
 #include <algorithm>
 #include <chrono>
 
 #include "protocols/core/check.h"
-#include "sim/time_bounds.h"
+#include "sim/liveness/time_bounds.h"
 
 namespace sim {
 

@@ -1,4 +1,4 @@
-#include "sim/observers/disturbances.h"
+#include "sim/liveness/disturbances.h"
 
 #include <algorithm>
 #include <cstddef>

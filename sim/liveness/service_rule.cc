@@ -1,4 +1,4 @@
-#include "sim/service_rule.h"
+#include "sim/liveness/service_rule.h"
 
 #include <algorithm>
 
