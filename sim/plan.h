@@ -19,6 +19,7 @@
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
+#include "sim/liveness/assumptions.h"
 #include "sim/model/distribution.h"
 #include "sim/trigger.h"
 
@@ -385,6 +386,7 @@ struct Plan {
   Ratio delay_share{Ratio::kBillion};
   std::optional<Ratio> downstream_availability{};  // of each hop after the first
   bool is_typed_seed = false;                      // the scenario is explored, and this seed runs it as typed
+  std::vector<Exclusion> exclusions{};  // the facts that its settings turn off; see tools/applicability/exclusions.h
 };
 
 }  // namespace sim

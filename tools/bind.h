@@ -189,7 +189,7 @@ template <class Node>
 class PanelOfCalls : public invariants::Panel<Node> {
  public:
   explicit PanelOfCalls(const ClientsRun& run)
-      : invariants::Panel<Node>(run.silent, false, run.driver->invariant()), driver_(*run.driver) {
+      : invariants::Panel<Node>(run.silent, false, run.driver->invariant(), run.supplied), driver_(*run.driver) {
     this->AddObserver(driver_.Attach(*this));
   }
   WorkloadDriver& calls() { return driver_; }

@@ -14,19 +14,11 @@ namespace sim {
 // Whether clients load a timely cluster, and give it no orders.
 bool CanBeCalm(const Plan& plan);
 
-// Whether the clients' links, timeouts and number let every request succeed.
-bool HasTimeForRequests(const Plan& plan);
-// The same, and a client that fails tries another node.
-bool HasPatientClients(const Plan& plan);
-
 // Whether a fault has had effects whose duration depends on the load.
 bool MayHaveQueuesLeft(const Physics& physics);
 
 // Call it when no fault is open. The effects of earlier faults may last until `aftermath`. Empty: they may last longer.
 std::optional<facts::Calm> CalmAfter(core::TrueTime aftermath, const Plan& plan, const Physics& physics);
-
-// Whether the protocol states its heartbeat, and the links give it no reason to repeat messages.
-bool HasMessageBudget(const Plan& plan);
 
 // For a calm that has lasted since the start of the run.
 facts::CalmEnded EndOfFirstCalm(std::uint64_t requests, const Plan& plan, const Physics& physics);

@@ -37,7 +37,7 @@ BEGIN {
   may["tests"] = "everything"
 
   # The layers inside tools/, lowest first. A file may include its own layer and lower ones.
-  count = split("support import histories tallies witness workloads binding verdicts fact_logs programs experiments findings explaining comparing shrinking views sizing pictures seam fuzzing commands properties conformance", layers, " ")
+  count = split("support import histories tallies witness workloads applicability binding verdicts fact_logs programs experiments findings explaining comparing shrinking views sizing pictures seam fuzzing commands properties conformance", layers, " ")
   for (i = 1; i <= count; ++i) rank[layers[i]] = i
   # These stay directly in tools/, where users include them.
   layer_of["tools/bind.h"] = "binding"

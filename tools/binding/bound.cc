@@ -12,14 +12,12 @@
 #include "protocols/core/facts/range_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "scenarios/format/load.h"
-#include "sim/liveness/calm.h"
 #include "sim/liveness/time_bounds.h"
-#include "sim/timeliness.h"
+#include "tools/applicability/exclusions.h"
 #include "tools/binding/availability.h"
 #include "tools/binding/backstops.h"
 #include "tools/binding/hops.h"
 #include "tools/binding/observer.h"
-#include "tools/binding/promises.h"
 #include "tools/binding/span_account.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/detection_tally.h"
@@ -132,22 +130,6 @@ std::vector<const FactType*> AddressesOf(std::span<const FactType> types) {
   return addresses;
 }
 
-// An invariant about a component is checked only if some tier has that component.
-void SilenceUnused(const collector::tiers::Topology& topology, std::vector<invariants::FactTag>& silent) {
-  using collector::tiers::Tier;
-  const auto needs = [&](invariants::FactTag fact, auto has) {
-    if (std::ranges::none_of(topology.tiers, has)) silent.push_back(fact);
-  };
-  needs(invariants::TagOf<facts::DeliveryPromised>(), &Tier::durable);
-  needs(invariants::TagOf<facts::TraceDecided>(), &Tier::decides);
-  needs(invariants::TagOf<facts::ReplicaStarted>(), &Tier::replicates);
-  needs(invariants::TagOf<facts::TraceFinalized>(), [](const Tier& tier) { return tier.assemble.has_value(); });
-  needs(invariants::TagOf<facts::DecisionsCached>(),
-        [](const Tier& tier) { return tier.tail_sampling && tier.tail_sampling->caches(); });
-  needs(invariants::TagOf<facts::SpanAdjusted>(),
-        [](const Tier& tier) { return tier.assemble && tier.assemble->adjust_clocks; });
-}
-
 // No invariant applies to a run in which these are silent.
 std::vector<invariants::FactTag> FactOfEachInvariant() {
   std::vector<invariants::FactTag> facts;
@@ -168,14 +150,6 @@ using WorkloadObserver =
                           facts::BalancesRead, facts::CommitAnswered, facts::TransactionAborted, facts::SagaBegun,
                           facts::OrchestratorRecovered, facts::StepApplied, facts::StepCompensated, facts::SagaEnded,
                           facts::PartyArrived, facts::PartyCounted, facts::PartyPassed, facts::PartyGaveUp>>;
-
-void SelectPromises(const sim::Plan& plan, ClientsRun& run) {
-  run.supplied = core::internal::kTagsOf<Promise>;
-  const std::vector<Promise> promises = PromisesOf(plan);
-  for (std::size_t index = 0; index < run.supplied.size(); ++index) {
-    if (std::ranges::count(promises, index, &Promise::index) == 0) run.silent.push_back(run.supplied[index]);
-  }
-}
 
 // One client makes them all, one after the other. The probes follow, and need their usual time.
 core::Duration MakeTimeForFinalReads(sim::Plan& plan) {
@@ -231,9 +205,8 @@ absl::StatusOr<sim::Report> PlayJudged(const Job& job, const WorldOfClients& wor
 }  // namespace
 
 void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel) {
-  if (run.supplied.empty()) return;
-  for (const Promise& promise : PromisesOf(*run.plan))
-    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, promise.index(), &fact); }, promise);
+  for (const Bounds& bounds : BoundsOf(*run.plan))
+    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, bounds.index(), &fact); }, bounds);
 }
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
@@ -247,14 +220,17 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
       sim::Revisions(*plan).empty())
     plan->answer_within = cluster.needs.answer;
   plan->settle_needed = sim::SettleNeeded(*plan);
-  ClientsRun run{{plan, {plan->nodes, plan->nodes}, OptionsOf(job), invariants::NotPromised(cluster.promise)}};
+  std::vector<invariants::FactTag> unstated = invariants::NotPromised(cluster.promise);
+  unstated.insert(unstated.end(), cluster.silent.begin(), cluster.silent.end());
+  plan->exclusions = ExclusionsOf(*plan, {.unstated = unstated, .has_model = world.takes_calls});
+  ClientsRun run{{plan,
+                  {plan->nodes, plan->nodes},
+                  OptionsOf(job),
+                  SilentFacts(plan->exclusions),
+                  core::internal::kTagsOf<Bounds>}};
   std::optional<WorkloadDriver> driver;
   if (world.takes_calls)
     run.driver = &driver.emplace(*plan, WorkloadDriver::Options{.time_for_reads = MakeTimeForFinalReads(*plan)});
-  run.silent.insert(run.silent.end(), cluster.silent.begin(), cluster.silent.end());
-  if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
-  SilenceUnpromised(*plan, run.silent);
-  if (!world.takes_calls) SelectPromises(*plan, run);
   std::optional<HistoryRecorder> recorder;
   if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);
@@ -293,23 +269,20 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   const auto assignment = std::make_shared<collector::Assignment>(collector::Assign(*job.traffic));
   const sim::Shape shape{plan->nodes, plan->nodes + job.traffic->tiers.nodes + assignment->applications()};
   sim::SpanCounts spans;
-  CollectorsRun run{{plan, shape, OptionsOf(job), {}}, job.traffic, assignment, &spans};
+  plan->exclusions = ExclusionsOf(*plan, {.traffic = job.traffic.get()});
+  CollectorsRun run{{plan, shape, OptionsOf(job), SilentFacts(plan->exclusions)}, job.traffic, assignment, &spans};
   std::optional<sim::SpanCounts> spans_after_loss;
   run.spans_after_loss = &spans_after_loss;
-  // A single service calls no other, so it never starts a child span.
-  if (job.traffic->generated.services < 2) run.silent.push_back(invariants::TagOf<facts::ChildStarted>());
-  if (!plan->max_dropped) run.silent.push_back(invariants::TagOf<facts::LossesAllowed>());
-  if (!plan->max_clock_skew) run.silent.push_back(invariants::TagOf<facts::SkewAllowed>());
-  if (!sim::IsTimely(*plan)) run.silent.push_back(invariants::TagOf<facts::Timely>());
-  SilenceUnpromised(*plan, run.silent);
   std::optional<TierTally> tiers;
   sim::TierCounts tier_counts;
   if (topology) {
     run.tier_counts = &tier_counts;
     run.tiers = &tiers.emplace(*topology);
-    SilenceUnused(*topology, run.silent);
   }
-  if (!job.extras.has_invariants) run.silent = FactOfEachInvariant();
+  if (!job.extras.has_invariants) {
+    run.silent = FactOfEachInvariant();
+    plan->exclusions.clear();
+  }
   TransactionTally transactions;
   TallyObserver counting({&transactions});
   run.transactions = &counting;

@@ -103,7 +103,7 @@ if(FAULTLINE_UNITY)
     if(folder MATCHES "/tools/programs/wire$")
       set(group services)
     endif()
-    if(group MATCHES "support|histories|tallies|workloads|binding|fact_logs")
+    if(group MATCHES "support|histories|tallies|workloads|applicability|binding|fact_logs")
       set(group base)
     endif()
     if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again

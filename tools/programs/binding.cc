@@ -8,6 +8,7 @@
 #include "sim/liveness/time_bounds.h"
 #include "sim/programs/report.h"
 #include "sim/run.h"
+#include "tools/applicability/exclusions.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/computer.h"
 #include "tools/programs/facts/fact_rules.h"
@@ -153,8 +154,6 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>(), TagOf<facts::Timely>()};
   for (const invariants::FactTag fact : invariants::internal::kTagsOf<Fact>) setup.silent.push_back(fact);
   for (const invariants::FactTag fact : invariants::internal::kTagsOf<SuppliedFact>) setup.silent.push_back(fact);
-  if (!plan.max_dropped) setup.silent.push_back(TagOf<facts::LossesAllowed>());
-  if (!plan.max_clock_skew) setup.silent.push_back(TagOf<facts::SkewAllowed>());
   setup.Announces<facts::LibraryStarted, facts::LibraryFailed, facts::DiskBetrayed, facts::RestartSucceeded,
                   facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed>();
   if (plan.availability) setup.Announces<facts::SuccessesCounted>();
@@ -173,8 +172,9 @@ void CompleteSetup(Setup& setup) {
   plan.settle_needed = HasFaults(plan) ? recovery + LongestTcpBackOff(plan) : recovery;
   // The factor allows for faults whose effects outlast the storm.
   if (plan.programs->settles_until_served) plan.settle = 2 * recovery + LongestTcpBackOff(plan) + setup.time_to_drain;
-  for (const invariants::FactTag fact : invariants::NotPromised(setup.promise)) setup.silent.push_back(fact);
-  if (plan.workload.clients == 0) setup.silent.push_back(invariants::TagOf<facts::ProbeSent>());
+  const std::vector<invariants::FactTag> unstated = invariants::NotPromised(setup.promise);
+  plan.exclusions = ExclusionsOf(plan, {.unstated = unstated});
+  for (const invariants::FactTag fact : SilentFacts(plan.exclusions)) setup.silent.push_back(fact);
   if (plan.workload.model.empty()) return;
   // Maelstrom's transactions have no final reads, so its nodes need never share their writes. A lone node
   // has nobody to share them with, and must keep them.

@@ -1,6 +1,4 @@
 // The invariants that judge the fault phase: the runs that they check, and the faults that excuse a node.
-#include "tools/binding/promises.h"
-
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
@@ -15,6 +13,7 @@
 #include "protocols/core/facts/member_facts.h"
 #include "sim/liveness/disturbances.h"
 #include "sim/liveness/time_bounds.h"
+#include "tools/applicability/exclusions.h"
 #include "tools/experiments/experiment.h"
 
 namespace tools::promises_test {
@@ -105,9 +104,11 @@ TEST(Promises, AreNotAssumedOfAProtocolThatStatesNone) {
   sim::Plan plan;
   plan.nodes = 3;
   plan.patience = 1s;
-  EXPECT_THAT(PromisesOf(plan), testing::IsEmpty());
+  plan.exclusions = ExclusionsOf(plan, {});
+  EXPECT_THAT(BoundsOf(plan), testing::IsEmpty());
   plan.needs.catch_up_batch = 1;
-  EXPECT_THAT(PromisesOf(plan), testing::SizeIs(1));
+  plan.exclusions = ExclusionsOf(plan, {});
+  EXPECT_THAT(BoundsOf(plan), testing::SizeIs(1));
 }
 
 // ceil(ln 1e-9 / ln(1 - (1 - loss)^4))

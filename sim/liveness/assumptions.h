@@ -1,0 +1,82 @@
+// Assumptions: each condition on a plan's settings under which a guarantee holds, stated once and with a name.
+//
+// A guarantee lists its assumptions (tools/applicability/guarantees.h). The selection of invariants, the report and the
+// manual all read that list, so a run that breaks one can say which. For example, a loss of 1 % breaks
+// kLosslessMembers, and the report then says that stable-leader needs links without loss.
+//
+// Several conditions say that a timeout suits the links. They differ in what one late answer does:
+//
+//   condition                 compares                                  because
+//   kLongestAnswerInTime      the longest answer with Needs::answer     one late heartbeat deposes a leader
+//   kUsualAnswerInTime        the usual answer with it                  a rare election only delays the work
+//   kUsualAnswerWithinTwice   half of the usual answer with it          only the time under a steady leader counts
+//   kPatientCallers           three requests with the callers' timeout  a request may wait for another, and be resent
+//   kAnswerBeforeTimeout      AnswerWithin with that timeout            each timeout counts, and not only their share
+//
+// Three more decide no guarantee. SpreadWithin has no bound unless the longest answer is in time, and ignores a timer's
+// slack. ShortTimeout (tools/experiments/timeouts.h) gives a hint on the same grounds, without syncs that nobody
+// awaits. CaveatsOfClients excuses a stall only if even the usual request times out.
+#pragma once
+
+#include <cstdint>
+#include <initializer_list>
+#include <string_view>
+
+namespace sim {
+
+struct Plan;
+
+struct Assumption {
+  // What a run that breaks it differs in. A report names the first kind always, and the second with --verbose.
+  enum class Of : std::uint8_t { kSetting, kKindOfRun, kProtocol };
+
+  std::string_view name;  // for JSON
+  std::string_view need;  // completes "it needs …"
+  std::string_view why;   // a sentence on why no guarantee can do without it
+  // Null if the plan does not tell, as for the components of tiers.
+  bool (*is_met)(const Plan&) = nullptr;
+  Of of = Of::kSetting;
+};
+
+// A fact that a run lacks, with an assumption that the run breaks. No invariant that needs the fact judges that run.
+struct Exclusion {
+  const char* fact = nullptr;  // an invariants::FactTag
+  const Assumption* broken = nullptr;
+  bool operator==(const Exclusion&) const = default;
+};
+
+bool MeetsAll(const Plan& plan, std::initializer_list<const Assumption*> assumptions);
+
+// --- the cluster ---
+extern const Assumption kSteadyConfig;
+extern const Assumption kNoObstacle;
+extern const Assumption kKnownRecoveryTimeout;
+extern const Assumption kAtMost64Members;
+extern const Assumption kNoTiers;
+extern const Assumption kSyncedDisks;
+extern const Assumption kProtectedDisks;
+extern const Assumption kSmallDrift;
+extern const Assumption kDriftWithinLease;
+
+// --- the links between members ---
+extern const Assumption kLosslessMembers;
+extern const Assumption kBoundedLoss;
+extern const Assumption kNoBandwidth;
+extern const Assumption kOnceInOrder;
+extern const Assumption kLongestAnswerInTime;
+extern const Assumption kUsualAnswerInTime;
+extern const Assumption kUsualAnswerWithinTwice;
+extern const Assumption kSyncWithinSilence;
+
+// --- the callers ---
+extern const Assumption kClients;
+extern const Assumption kNoCollectors;
+extern const Assumption kNoOrders;
+extern const Assumption kLosslessCallers;
+extern const Assumption kNoCallersBandwidth;
+extern const Assumption kRoomForCallers;
+extern const Assumption kPatientCallers;
+extern const Assumption kAnswerBeforeTimeout;
+extern const Assumption kCallersMoveOn;
+
+}  // namespace sim
