@@ -283,7 +283,7 @@ facts::Vitals Engine::VitalsWith(std::size_t pending) const {
   const LoadSoFar load{requests().sent, callers_.liveness.spans()};
   vitals.patience = LongestStall(*plan_, load);
   if (settle_.given > plan_->settle) vitals.patience = std::max(vitals.patience, settle_.needed) + watched_for_;
-  const bool is_watched = physics_.network.endpoints() <= kMostEndpoints || windows_.empty();
+  const bool is_watched = physics_.network.endpoints() <= Health::kMostEndpoints || windows_.empty();
   if (is_watched) vitals.serve_within = ServeWithin(*plan_, load);
   if (!physics_.HasSoundQuorum()) return vitals;  // progress is not required
   vitals.owed = callers_.liveness.owed();
@@ -321,73 +321,16 @@ void Engine::LookWhoCanServe() {
   changed_at_ = physics_.now;
   callers_.outages.LookAtFaults(physics_);
   const Network& network = physics_.network;
-  const std::vector<std::uint32_t> undisturbed = UndisturbedMembers();
-  if (!LinkedMajority(undisturbed, network.endpoints()).empty()) return callers_.service.Disturbed(true, physics_.now);
-  const std::vector<std::uint32_t> majority = LinkedMajority(undisturbed, physics_.members);
+  const std::vector<std::uint32_t> undisturbed = health_.MembersThatCanServe(physics_);
+  if (!health_.LinkedMajority(physics_, undisturbed, network.endpoints()).empty())
+    return callers_.service.Disturbed(true, physics_.now);
+  const std::vector<std::uint32_t> majority = health_.LinkedMajority(physics_, undisturbed, physics_.members);
   std::vector<std::uint32_t> cut_off;
   for (std::uint32_t client = physics_.members; !majority.empty() && client < network.endpoints(); ++client) {
     const auto linked = [&](std::uint32_t node) { return network.Linked(node, client); };
     if (!std::all_of(majority.begin(), majority.end(), linked)) cut_off.push_back(client);
   }
   callers_.service.Disturbed(!majority.empty(), physics_.now, cut_off);
-}
-
-// Empty once the storm is over: the `progress` monitor takes over then.
-std::vector<std::uint32_t> Engine::UndisturbedMembers() const {
-  if (settling_ || physics_.network.endpoints() > kMostEndpoints) return {};
-  std::vector<std::uint32_t> whole;
-  whole.reserve(physics_.members);
-  for (std::uint32_t node = 0; node < node_count(); ++node) {
-    const Process& process = physics_.processes[node];
-    const bool held_up = process.stands() && (process.pauses > 0 || process.slow());
-    const bool application = node >= physics_.members;
-    if (application && (held_up || is_victim_[node] != 0)) return {};  // it may be the cause of its own wait
-    if (physics_.roles.missing[node] != core::Index{}) continue;       // it may not be able to vote yet
-    if (!application && process.stands() && !held_up && is_victim_[node] == 0) whole.push_back(node);
-  }
-  return whole;
-}
-
-std::vector<std::uint32_t> Engine::LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const {
-  if (physics_.owes_service) return LinkedServers(physics_, std::move(whole), endpoints);
-  // Repeatedly remove the node with the most cut links. Of two sides, this removes the smaller one.
-  const auto cuts_of = [&](std::uint32_t node) {
-    std::uint32_t cuts = 0;
-    for (const std::uint32_t other : whole) cuts += !physics_.network.Linked(node, other);
-    for (std::uint32_t client = physics_.members; client < endpoints; ++client)
-      cuts += !physics_.network.Linked(node, client);
-    return cuts;
-  };
-  const bool needs_all = plan_->may_block && plan_->serve_within == core::Duration{};
-  while (whole.size() >= (needs_all ? physics_.members : physics_.quorum)) {
-    std::uint32_t most = 0;
-    std::size_t worst = 0;
-    for (std::size_t i = 0; i < whole.size(); ++i) {
-      const std::uint32_t cuts = cuts_of(whole[i]);
-      if (cuts > most) worst = i, most = cuts;
-    }
-    if (most == 0) {
-      const auto is_unreplicated = [&](std::uint32_t node) { return node >= physics_.members - physics_.unreplicated; };
-      if (std::ranges::count_if(whole, is_unreplicated) < std::int64_t{physics_.unreplicated}) break;
-      return whole;
-    }
-    whole.erase(whole.begin() + static_cast<std::ptrdiff_t>(worst));
-  }
-  return {};
-}
-
-// Only open faults count. Faults that only cut links do not, since links are checked directly; nor do harmless orders.
-void Engine::NoteVictims() {
-  std::ranges::fill(is_victim_, 0);
-  has_fault_without_victim_ = false;
-  const std::vector<const FaultKind*>& kinds = FaultKinds();
-  for (const std::uint32_t place : open_) {
-    const FaultKind& kind = *kinds[windows_[place].kind];
-    const core::List<core::NodeId>& victims = windows_[place].window.nodes;
-    has_fault_without_victim_ |= kind.order || victims.empty();
-    if (kind.cuts_links || kind.order) continue;
-    for (const core::NodeId victim : victims) is_victim_[core::Number(victim)] = 1;
-  }
 }
 
 void Engine::ScheduleStorm(const NodeControl& control) {
@@ -517,8 +460,8 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   clients_.NoteFaultChange();
   EndCalm(control);
   open_.push_back(event.slot);
-  NoteLateCopies(active);
-  NoteVictims();
+  health_.NoteLateCopies(active);
+  health_.NoteVictims(windows_, open_);
   Disturb();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
@@ -554,7 +497,7 @@ bool Engine::Move(const Event& event, NodeControl& control) {
   if (!leader || std::find(victims.begin(), victims.end(), core::NodeId{*leader}) != victims.end()) return false;
   ReadOwnStates(control);
   MoveFault(*plan_, active, physics_, chooser_);
-  NoteVictims();
+  health_.NoteVictims(windows_, open_);
   LookWhoCanServe();
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   digest_.Absorb(active.window.nodes);
@@ -569,7 +512,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   if (active.moves) return Move(event, control);
   if (!active.begun || active.next_tick != physics_.now) return false;
   TickFault(active, physics_, chooser_);
-  NoteVictims();
+  health_.NoteVictims(windows_, open_);
   changed_at_ = physics_.now;
   if (physics_.orders.empty()) callers_.outages.LookAtFaults(physics_);
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
@@ -581,7 +524,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
 void Engine::GoOn(std::uint32_t window, NodeControl& control) {
   CarryOutOrders(control);
   const ActiveFault& active = windows_[window];
-  NoteDisturbances(&active);
+  health_.NoteDisturbances(physics_, &active);
   if (active.over) return Close(window, control);
   if (active.next_tick != core::TrueTime{}) Push(active.next_tick, kFaultTick, window, 0);
 }
@@ -597,11 +540,11 @@ void Engine::Close(std::uint32_t window, NodeControl& control) {
   ActiveFault& active = windows_[window];
   EndWindow(active);
   std::erase(open_, window);
-  NoteVictims();
+  health_.NoteVictims(windows_, open_);
   CalmDown();
   RecordFault(Entry::Kind::kFaultEnds, active, control);
   CarryOutOrders(control);
-  NoteDisturbances(&active);
+  health_.NoteDisturbances(physics_, &active);
   TellIfCalm(control);
 }
 
@@ -625,7 +568,8 @@ void Engine::EndWindow(ActiveFault& active) {
     for (const std::uint32_t place : open_) {  // the delays of overlapping faults add up
       if (&windows_[place] != &active) aftermath += HeldUpBy(windows_[place], *plan_);
     }
-    for (const core::NodeId victim : active.window.nodes) disturbed_.NoteAftermath(core::Number(victim), aftermath);
+    for (const core::NodeId victim : active.window.nodes)
+      health_.disturbances().NoteAftermath(core::Number(victim), aftermath);
     // On a FIFO link, one such packet holds up all that are sent after the faults.
     if (HasFifoLink(*plan_) && plan_->model_edition > kFirstModelEdition)
       aftermath_until_ = std::max(aftermath_until_, aftermath);
@@ -635,13 +579,13 @@ void Engine::EndWindow(ActiveFault& active) {
 
 void Engine::Disturb() {
   ++disturbances_;
-  NoteDisturbances();
+  health_.NoteDisturbances(physics_);
   callers_.liveness.Disturbed(physics_.now, false);
   LookWhoCanServe();
 }
 void Engine::CalmDown() {
   --disturbances_;
-  NoteDisturbances();
+  health_.NoteDisturbances(physics_);
   callers_.liveness.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
   LookWhoCanServe();
 }
@@ -703,6 +647,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   EndCalm(control);
   settling_ = true;
   core_ = ChooseCore(plan_->core, physics_, chooser_);
+  health_.NoteCore(core_);
   clients_.EndStorm(!core_.empty());
   callers_.outages.EndStorm(physics_.now);
   if (callers_.meter) callers_.meter->EndStorm(core_, physics_.now);
@@ -721,10 +666,10 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
     --disturbances_;
   }
   open_.clear();
-  NoteVictims();
+  health_.NoteVictims(windows_, open_);
   CarryOutOrders(control);
-  disturbed_.NoteLinks(physics_.network, physics_.now);
-  NoteDisturbances();
+  health_.disturbances().NoteLinks(physics_.network, physics_.now);
+  health_.NoteDisturbances(physics_);
   callers_.liveness.Disturbed(std::max(physics_.now, aftermath_until_), disturbances_ == 0);
   LookWhoCanServe();
   if (!core_.empty()) {

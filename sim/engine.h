@@ -28,7 +28,7 @@
 #include "sim/fault_effects.h"
 #include "sim/handovers.h"
 #include "sim/inbox.h"
-#include "sim/liveness/disturbances.h"
+#include "sim/liveness/health.h"
 #include "sim/liveness/more_time.h"
 #include "sim/machine_node.h"
 #include "sim/model/physics.h"
@@ -369,8 +369,6 @@ class Engine {
   bool sends_plainly_ = true;  // false: an observer needs every packet
 
  private:
-  static constexpr std::uint32_t kMostEndpoints = 256;  // beyond this, finding a linked majority would take too long
-
   // Records the event's causes, changes priorities and extends the digest's ladder, as far as each is due.
   void NoteEvent(const Event& event);
   [[gnu::noinline]] core::Duration AddSlack(std::uint32_t node, core::Duration length);
@@ -394,22 +392,9 @@ class Engine {
   void CalmDown();
   void TellIfCalm(NodeControl& control) const;
   void EndCalm(NodeControl& control);
-  // The members that are up and are not victims of an open fault.
-  std::vector<std::uint32_t> UndisturbedMembers() const;
-  // A majority of `whole` whose nodes are linked to one another and to the clients below `endpoints`. Empty: none was
-  // found.
-  std::vector<std::uint32_t> LinkedMajority(std::vector<std::uint32_t> whole, std::uint32_t endpoints) const;
   void LookWhoCanServe();
   // Call it whenever a fault may have paused or resumed a node.
   void TellPauses(NodeControl& control);
-  [[nodiscard]] std::vector<std::uint32_t> HealthyMembers() const;
-  [[nodiscard]] core::List<core::NodeId> UndisturbedEndpoints() const;  // see facts::Health
-  // Call it whenever a fault has acted, or a node has gone down or come up. `cause`: that fault, if any.
-  void NoteDisturbances(const ActiveFault* cause = nullptr);
-  // Call it whenever a window has opened.
-  void NoteLateCopies(const ActiveFault& active);
-  // Call it whenever a window has opened, acted or closed.
-  void NoteVictims();
   // Undoes the fault, and notes how long its effects may last.
   void EndWindow(ActiveFault& active);
   std::uint64_t MostPending() const;
@@ -464,13 +449,9 @@ class Engine {
   bool settling_ = false;
   bool awaits_storm_ = false;
   bool has_had_fault_ = false;
-  bool may_have_late_copies_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
-  std::vector<std::uint32_t> open_;  // indices in windows_
-  core::List<std::uint8_t> is_victim_ =
-      core::List<std::uint8_t>(physics_.network.endpoints());  // of those; by endpoint
-  bool has_fault_without_victim_ = false;
+  std::vector<std::uint32_t> open_;                                              // indices in windows_
   core::List<std::uint8_t> is_paused_ = core::List<std::uint8_t>(node_count());  // as the observers know it
   Handovers handovers_;
   std::optional<std::uint32_t> absence_;  // the window that a later link ends
@@ -482,7 +463,7 @@ class Engine {
   std::uint64_t put_in_line_ = 0;     // events that had to wait for a paused or slow node
   std::uint32_t first_server_ = 0;    // clients number the nodes that they ask from this one
   core::TrueTime changed_at_{};       // when a fault last began, acted or ended, or a node went down or came up
-  Disturbances disturbed_{physics_.network.endpoints()};
+  sim::Health health_{*plan_, physics_.network.endpoints()};
   FaultEffects fault_effects_{*plan_};
   facts::TimeToSettle settle_{};  // once a core has healed
   SettlePhase phase_{};           // likewise

@@ -177,7 +177,7 @@ void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& 
   control.Crash(node, survivors);
   ++crashes_;
   changed_at_ = physics_.now;
-  disturbed_.NoteEndpoint(node, true, physics_.now);
+  health_.disturbances().NoteEndpoint(node, true, physics_.now);
   physics_.roles.Crashed(node);
   callers_.Crashed(node, physics_.now);
   physics_.network.CloseConnections(node);
@@ -235,7 +235,7 @@ void Engine::BootNode(std::uint32_t node, NodeControl& control) {
 void Engine::Recover(std::uint32_t node, NodeControl& control) {
   control.Recover(node);
   changed_at_ = physics_.now;
-  NoteDisturbances();
+  health_.NoteDisturbances(physics_);
   // An application or a program is a process on a machine that stays up, so its clock is not reset.
   if (node < physics_.members && !plan_->programs) physics_.clocks[node].Boot(physics_.now);
   control.RecordAt(Entry::Kind::kRestarts, node);

@@ -47,7 +47,7 @@ struct Unfinished {
   // During the storm, an activity is due once all members have been healthy for long enough.
   [[nodiscard]] Ruling Look(std::string_view what, const facts::Health& health, core::Duration within,
                             core::TrueTime now) const {
-    if (storm_end || !health.is_calm || health.undisturbed().empty()) return Ruling::Noted();
+    if (storm_end || !health.is_calm || health.MayAffectAnyNode()) return Ruling::Noted();
     for (const auto& [open, begun] : since) {
       const core::Duration waited = now - std::max(begun, health.since);
       if (waited <= within) continue;

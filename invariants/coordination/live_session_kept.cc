@@ -49,7 +49,7 @@ struct LiveSessionKept {
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
     alarm = kNever;
     const std::optional<facts::LeaseRequested> lease = std::exchange(expired, std::nullopt);
-    const bool is_calm = health.is_calm && !health.undisturbed().empty();
+    const bool is_calm = health.is_calm && !health.MayAffectAnyNode();
     if (!lease || !is_calm || now - health.since < lease->ttl + promise.recovery || ++lost <= kExcused)
       return Ruling::Noted();
     return Ruling::Broken("the session ", lease->session, " of ", lease->session.node, " has expired after ",

@@ -52,11 +52,10 @@ struct ViewFollowsHealth {
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
     alarm = now + promise.recovery;
-    const bool may_have_late_copies = health.undisturbed().empty();
-    if (!std::exchange(is_judged, true) && !may_have_late_copies) {
+    if (!std::exchange(is_judged, true) && !health.MayAffectAnyNode()) {
       if (Ruling ruling = JudgeChange(health, now); ruling.broken()) return ruling;
     }
-    if (now - health.since <= promise.within || may_have_late_copies) return Ruling::Noted();
+    if (now - health.since <= promise.within || health.MayAffectAnyNode()) return Ruling::Noted();
     for (const core::NodeId node : health.healthy) {
       const facts::ViewInstalled& installed = views[node];
       if (std::ranges::is_permutation(installed.members, health.healthy)) continue;

@@ -87,8 +87,7 @@ struct LeaderKept {
       const Following& follower = following[node];
       return follower.epoch == deposed.epoch && follower.since <= by && LinkedSince(health, old, node) <= by;
     };
-    const bool may_have_late_copies = health.undisturbed().empty();
-    if (may_have_late_copies || MayHaveOldPoll(health, by) || !hears(old) || !logs.HasMajority(hears))
+    if (health.MayAffectAnyNode() || MayHaveOldPoll(health, by) || !hears(old) || !logs.HasMajority(hears))
       return Ruling::Fine();
     return Ruling::Broken(candidate, " begins an election, although a majority has been hearing the leader ", old,
                           " of ", deposed.epoch, " for more than a recovery timeout");

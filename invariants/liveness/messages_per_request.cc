@@ -87,7 +87,7 @@ struct MessagesPerRequest {
  private:
   // Empty if no majority is healthy, or a fault may still duplicate messages.
   std::optional<Look> LookAt(const facts::Health& health, core::TrueTime now) {
-    if (health.healthy.empty() || health.undisturbed().empty()) return std::nullopt;
+    if (health.healthy.empty() || health.MayAffectAnyNode()) return std::nullopt;
     const auto applied_by = [this](core::NodeId node) { return applied[node]; };
     const auto [least, most] = std::ranges::minmax(health.healthy, {}, applied_by);
     return Look{now, health.messages, health.requests, view.epoch, applied[least], applied[most]};

@@ -282,6 +282,7 @@ class Network {
   bool IsCut(std::uint32_t from, std::uint32_t to) const {
     return cut_links_ > 0 && core::Rarely(is_cut_[LinkIndex(from, to)]);
   }
+  [[nodiscard]] bool has_cuts() const { return cut_links_ > 0; }
   // Whether the link between them is uncut in both directions.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
   // Whether they are linked, and no interference blocks either direction.

@@ -42,6 +42,10 @@ struct Health {
   std::function<core::TrueTime(core::NodeId, core::NodeId)> link_since =
       [](core::NodeId /*from*/, core::NodeId /*to*/) { return core::TrueTime{}; };
   std::uint64_t messages = 0, requests = 0;  // that nodes and clients have sent so far
+
+  // Whether the faults may affect any node in a way that `undisturbed_since` does not show: late copies of packets, a
+  // queue that a fault has left, a fault without a victim, or the damage that stays outside the healed core.
+  [[nodiscard]] bool MayAffectAnyNode() const { return undisturbed().empty(); }
 };
 
 }  // namespace facts
