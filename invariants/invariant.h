@@ -473,6 +473,9 @@ class Seats {
   bool GoesOn() const;
   // Why this invariant of the catalogue does not apply to the run. Empty if it applies.
   std::string WhyAbsent(std::string_view name) const;
+  // The invariants that only silent facts keep from the run, once with each such fact. Valid until the next Panel is
+  // made.
+  [[nodiscard]] std::span<const std::pair<std::string_view, FactTag>> silenced() const;
   const LogViews& logs() const { return logs_; }
 
   core::TrueTime now() const { return now_; }

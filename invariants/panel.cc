@@ -6,9 +6,7 @@
 #include "invariants/ranges.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/account_facts.h"
-#include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
-#include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/service_facts.h"
 #include "protocols/core/facts/tier_facts.h"
@@ -41,36 +39,16 @@ bool IsAnnounced(FactTag tag, const Announcer& announcer) {
   return Holds(announcer.facts, tag) || Holds(kTagsOf<facts::Engine>, tag) || Holds(announcer.supplied, tag);
 }
 
-// Why no node announces this fact in the run, in terms that the scenario's author knows.
+// Why nodes of this type do not announce the fact, in terms that the scenario's author knows. The reasons that follow
+// from a run's settings are in tools/applicability/exclusions.h.
 std::string WhySilent(FactTag tag, std::string_view name) {
-  if (IsOf<facts::ChildStarted>(tag)) return "no application calls another one";
   if (IsOf<facts::LinearizabilityPromised, facts::SequentialConsistencyPromised, facts::SessionGuaranteesPromised>(tag))
     return "the protocol, as it is configured, does not promise it";
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag)) return "there are no clients";
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned>(tag)) return "no client records its operations";
-  if (IsOf<facts::Timely>(tag)) return "no stable leader is promised with these links, disks and settings";
-  if (IsOf<facts::Calm>(tag)) return "no steady service is promised with these links, disks, clients and settings";
-  if (IsOf<facts::LeasesHold>(tag)) return "no lease is promised with these clocks, disks and settings";
-  if (IsOf<facts::EveryMemberServes>(tag))
-    return "no service by every member is promised with these links, clients and settings";
-  if (IsOf<facts::MinorityServes>(tag))
-    return "no service by a minority is promised with these links, clients and settings";
-  if (IsOf<facts::MinorityStops>(tag)) return "no minority is promised to stop with these links, disks and settings";
-  if (IsOf<facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget, facts::OwnCopyRead, facts::RefusalsPromised,
-           facts::PromptnessPromised>(tag))
-    return "the protocol does not promise it with these links, clients and settings";
-  if (IsOf<facts::CatchUpPromised, facts::SpreadPromised, facts::DetectionPromised, facts::RecoveryPromised>(tag))
-    return "no such pace is promised with these links, clients and settings";
   if (Holds(kTagsOf<facts::OfWitness>, tag)) return "the run has no simulated collectors";
+  if (Holds(kTagsOf<facts::OfTiers>, tag)) return "the run has no simulated tiers";
   if (IsOf<facts::SpansAudited>(tag)) return "no program makes its own spans";
-  if (IsOf<facts::SkewAllowed>(tag)) return "expect.max_clock_skew is not set";
-  if (IsOf<facts::CounterAccessed>(tag)) return "no lock guards a counter on a reliable disk";
-  if (IsOf<facts::DeliveryPromised>(tag)) return "no tier is durable";
-  if (IsOf<facts::TraceDecided>(tag)) return "no tier decides about traces";
-  if (IsOf<facts::TraceFinalized>(tag)) return "no tier assembles traces";
-  if (IsOf<facts::ReplicaStarted>(tag)) return "no tier has a replicated store";
-  if (IsOf<facts::DecisionsCached>(tag)) return "no tier has a decision cache";
-  if (IsOf<facts::SpanAdjusted>(tag)) return "no tier adjusts clocks";
   if (IsOf<facts::WorkloadChosen>(tag)) return "it belongs to another workload.model";
   if (IsOf<facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted, facts::PartialTracesCounted,
            facts::DuplicatesCounted>(tag))
@@ -90,14 +68,22 @@ struct Selection {
   std::size_t catalogue_size;           // a library that is loaded later may register more
   std::vector<Invariant> invariants{};  // by seat
   std::vector<Route> of_engine{}, of_nodes{}, supplied{};
+  std::vector<std::pair<std::string_view, FactTag>> silenced{};
 };
 
 Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent) {
   Selection selection{announcer, silent, Catalogue().size()};
-  const auto is_announced = [&](FactTag tag) { return !Holds(silent, tag) && IsAnnounced(tag, announcer); };
+  const auto is_of_type = [&](FactTag tag) { return IsAnnounced(tag, announcer); };
   for (const Invariant& invariant : Catalogue()) {
     const std::unique_ptr<Monitor> monitor = invariant.make();
-    if (!std::ranges::all_of(monitor->Facts(), is_announced) && invariant.name != announcer.of_workload) continue;
+    if (const std::vector<FactTag> needed = monitor->Facts(); invariant.name != announcer.of_workload) {
+      if (!std::ranges::all_of(needed, is_of_type)) continue;
+      const std::size_t before = selection.silenced.size();
+      for (const FactTag tag : needed) {
+        if (Holds(silent, tag)) selection.silenced.emplace_back(invariant.name, tag);
+      }
+      if (selection.silenced.size() > before) continue;
+    }
     const auto add_routes = [&](std::span<const FactTag> facts, std::vector<Selection::Route>& routes) {
       for (std::size_t fact = 0; fact < facts.size(); ++fact) {
         if (const Monitor::Handler handler = HandlerOfAnnounced(*monitor, facts[fact]))
@@ -298,9 +284,16 @@ std::string Seats::WhyAbsent(std::string_view name) const {
   if (invariant == nullptr || name == announcer_.of_workload) return "";
   const std::unique_ptr<Monitor> monitor = invariant->make();
   for (const FactTag tag : monitor->Facts()) {
-    if (Holds(silent_, tag) || !IsAnnounced(tag, announcer_)) return WhySilent(tag, monitor->NameOf(tag));
+    if (!IsAnnounced(tag, announcer_)) return WhySilent(tag, monitor->NameOf(tag));
+  }
+  for (const FactTag tag : monitor->Facts()) {
+    if (Holds(silent_, tag)) return WhySilent(tag, monitor->NameOf(tag));
   }
   return "";
+}
+
+std::span<const std::pair<std::string_view, FactTag>> Seats::silenced() const {
+  return CachedSelection(announcer_, silent_).silenced;
 }
 
 void Seats::NoteBroken(std::size_t seat, core::NodeId node) {

@@ -19,6 +19,7 @@
 #include "protocols/core/types.h"
 #include "sim/counts.h"
 #include "sim/demand.h"
+#include "sim/liveness/not_judged.h"
 #include "sim/plan.h"
 
 namespace sim {
@@ -291,6 +292,7 @@ struct Report {
   std::vector<Demand> demands{};                    // each with the evidence of this run
   std::shared_ptr<ServiceLevels> levels{};          // set whenever `service` is; see service_levels.h
   bool is_typed_seed = false;                       // see Plan::is_typed_seed
+  std::vector<NotJudged> not_judged{};              // the entries of an invariant are side by side
 };
 
 }  // namespace sim

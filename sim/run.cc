@@ -188,7 +188,8 @@ void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
   named.insert(plan.violates);
   named.insert(plan.until);
   for (const std::string& name : named) {
-    const std::string reason = watched.WhyAbsent(name);
+    std::string reason = NeedsOf(name, report.not_judged);
+    if (reason.empty()) reason = watched.WhyAbsent(name);
     if (reason.empty()) continue;
     if (name == kNoCrash) {  // the guard checks it, without any fact
       report.monitors.push_back({name, Outcome::kHolds, report.events + 1, ""});
@@ -238,9 +239,14 @@ std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& o
 
 void CompleteMonitors(const Watched& watched, const Plan& plan, Report& report) {
   for (MonitorReport& monitor : report.monitors) ReportCaveats(plan, monitor);
+  report.not_judged = ListNotJudged(watched.silenced(), plan.exclusions);
   ReportAbsent(plan, watched, report);
-  std::erase_if(report.monitors,
-                [&plan](const MonitorReport& monitor) { return std::ranges::count(plan.without, monitor.name) > 0; });
+  std::erase_if(report.not_judged, [](const NotJudged& one) { return one.broken->of == Assumption::Of::kProtocol; });
+  for (const std::string& name : plan.without) {
+    const auto has_name = [&name](const MonitorReport& monitor) { return monitor.name == name; };
+    if (std::erase_if(report.monitors, has_name) > 0 && NeedsOf(name, report.not_judged).empty())
+      report.not_judged.push_back({name, &kNotLeftOut});
+  }
   SortMonitors(report);
 }
 

@@ -183,6 +183,7 @@ class Watched {
   virtual Recorder& recorder() = 0;
   virtual void ReportMonitors(std::uint32_t nodes, Report& report) = 0;
   virtual std::string WhyAbsent(const std::string& monitor) const = 0;
+  [[nodiscard]] virtual std::span<const Silenced> silenced() const = 0;
 
   std::optional<std::uint32_t> crashed;  // this node is half changed, so observers must not read it
 
@@ -265,6 +266,10 @@ class WatchedWorld final : public Watched {
     for (const auto& seat : panel_.seats()) AddMonitor(seat.name, *seat.monitor, nodes, report);
   }
   std::string WhyAbsent(const std::string& monitor) const override { return panel_.WhyAbsent(monitor); }
+  [[nodiscard]] std::span<const Silenced> silenced() const override {
+    if constexpr (kHasAlarms) return panel_.silenced();
+    return {};
+  }
 
  private:
   // False for the panel of a released program that is not derived from invariants::Panel.

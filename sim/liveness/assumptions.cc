@@ -50,6 +50,8 @@ bool MeetsAll(const Plan& plan, std::initializer_list<const Assumption*> assumpt
   return std::ranges::all_of(assumptions, [&](const Assumption* assumption) { return assumption->is_met(plan); });
 }
 
+constexpr Assumption kNotLeftOut{"not_left_out", "to be removed from expect.without", ""};
+
 constexpr Assumption kSteadyConfig{"steady_config", "a run without the fault change_parameter",
                                    "An operator may change the parameter on which a promise rests.",
                                    [](const Plan& plan) { return Revisions(plan).empty(); }};

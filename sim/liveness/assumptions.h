@@ -47,6 +47,9 @@ struct Exclusion {
 
 bool MeetsAll(const Plan& plan, std::initializer_list<const Assumption*> assumptions);
 
+// The scenario does not name the invariant in `expect.without`.
+extern const Assumption kNotLeftOut;
+
 // --- the cluster ---
 extern const Assumption kSteadyConfig;
 extern const Assumption kNoObstacle;

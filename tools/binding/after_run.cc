@@ -33,6 +33,7 @@ void JudgeAfterRun(std::string_view invariant, const sim::Plan& plan, absl::Func
   tell(story);
   // If the scenario names the invariant, the run has listed it as not applicable.
   std::erase_if(report.monitors, [&](const sim::MonitorReport& listed) { return listed.name == name; });
+  std::erase_if(report.not_judged, [&](const sim::NotJudged& listed) { return listed.invariant == name; });
   sim::internal::ReportMonitor(name, monitor->judged, monitor->violation, monitor->undecided, "", {}, report);
   std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
   const bool is_reported =

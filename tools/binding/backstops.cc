@@ -13,7 +13,9 @@ void DropIdleBackstops(const sim::Plan& plan, sim::Report& report) {
     if (monitor.outcome == sim::Outcome::kHolds || !invariants::HasTraits(name, invariants::kBackstop)) return false;
     const bool is_named = name == plan.violates || name == plan.until || std::ranges::count(plan.holds, name) > 0;
     const bool is_reported = report.violation && report.violation->monitor == name;
-    return !is_named && !is_reported;
+    if (is_named || is_reported) return false;
+    if (monitor.outcome != sim::Outcome::kViolated) report.not_judged.push_back({name});
+    return true;
   });
 }
 

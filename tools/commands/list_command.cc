@@ -14,6 +14,7 @@
 #include "scenarios/format/program_trust.h"
 #include "sim/fault.h"
 #include "sim/targets.h"
+#include "tools/applicability/guarantees.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/registries.h"
 #include "tools/commands.h"
@@ -43,6 +44,7 @@ struct Item {
   std::string source;
   std::vector<std::string> functions{};
   std::vector<std::pair<std::string, std::vector<std::string>>> words{};  // names for scenarios, by category
+  std::vector<std::string> needs{};                                       // the assumptions of an invariant
 };
 
 std::vector<std::string> Without(std::vector<std::string> list, const std::vector<std::string>& others) {
@@ -72,8 +74,11 @@ std::vector<Item> FaultItems() {
 
 std::vector<Item> InvariantItems() {
   std::vector<Item> items;
-  for (const InvariantEntry& entry : Invariants())
-    items.push_back({entry.name, entry.statement, {}, "source", entry.source});
+  for (const InvariantEntry& entry : Invariants()) {
+    Item& item = items.emplace_back(Item{entry.name, entry.statement, {}, "source", entry.source});
+    for (const sim::Assumption* assumption : AssumptionsOf(*invariants::Find(entry.name)))
+      item.needs.emplace_back(assumption->need);
+  }
   return items;
 }
 
@@ -181,6 +186,7 @@ std::string TextOf(const std::vector<Item>& items, bool verbose) {
       if (!words.empty())
         text += std::string(width + 2, ' ') + absl::StrReplaceAll(what, {{"_", " "}}) + ": " +
                 absl::StrJoin(words, ", ") + "\n";
+    for (const std::string& need : item.needs) text += std::string(width + 2, ' ') + "needs " + need + "\n";
   }
   return text;
 }
@@ -228,6 +234,7 @@ std::string JsonOf(const std::string& what, const std::vector<Item>& items) {
       Write(item.parameters, out);
     }
     for (const auto& [key, words] : item.words) Write(key, words, out);
+    if (!item.needs.empty()) Write("needs", item.needs, out);
     out.EndObject();
   }
   out.EndArray();

@@ -16,6 +16,7 @@
 #include "sim/assertion_counts.h"
 #include "sim/report.h"
 #include "sim/roles.h"
+#include "tools/applicability/rule_coverage.h"
 #include "tools/experiments/level_totals.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/tallies/span_totals.h"
@@ -88,6 +89,7 @@ struct Summary {
   SpanTotals spans{};
   DemandTotals demands{};  // of its one target, which has no name
   LevelTotals levels{};
+  RuleCoverage rules{};
 
   void Add(const sim::Report& report);
   // The part of Add that figures are read from.

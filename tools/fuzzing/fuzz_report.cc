@@ -18,6 +18,7 @@
 #include "tools/views/debug_text.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/json_fields.h"
+#include "tools/views/not_judged_report.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/report_text.h"
 #include "tools/views/span_report.h"
@@ -46,29 +47,26 @@ CoverageAxes AxesIn(const FuzzResults& results, const std::string& protocol) {
   return axes;
 }
 
-// The number of possible cells: for each protocol, every fault in every role and phase.
+// The number of possible cells: for each protocol, every fault in every role and phase that can occur.
 std::size_t AllCells(const FuzzResults& results) {
   std::size_t cells = 0;
   for (const std::string& protocol : Protocols(results)) {
-    const CoverageAxes axes = AxesIn(results, protocol);
-    cells += results.struck.size() * axes.roles.size() * axes.phases.size();
+    cells += results.struck.size() * AxesIn(results, protocol).cells.size();
   }
   return cells;
 }
 
-// "  not met     raft crash: leader joining, learner idle": a line for each protocol and fault with uncovered cells.
+// "  not met     raft crash: leader writing, candidate steady": a line for each protocol and fault with uncovered
+// cells.
 std::string UnmetText(const FuzzResults& results) {
   std::string text;
   for (const std::string& protocol : Protocols(results)) {
     const CoverageAxes axes = AxesIn(results, protocol);
     for (const auto& [fault, total] : results.struck) {
       std::string unmet;
-      for (const std::string_view role : axes.roles) {
-        for (const std::string_view phase : axes.phases) {
-          const std::string where = std::string(role) + " " + std::string(phase);
-          if (!results.cells.contains(protocol + " " + fault + " " + where))
-            unmet += (unmet.empty() ? "" : ", ") + where;
-        }
+      for (const auto& [role, phase] : axes.cells) {
+        if (!results.cells.contains(protocol + " " + fault + " " + role + " " + phase))
+          unmet += (unmet.empty() ? "" : ", ") + axes.Shown(role) + " " + axes.Shown(phase);
       }
       if (!unmet.empty()) text += "  not met     " + protocol + " " + fault + ": " + unmet + "\n";
     }
@@ -121,12 +119,13 @@ std::string CoverageText(const FuzzResults& results, const Style& style, bool ve
   std::string text = "  checked     " + Grouped(results.judged.size() - unjudged.size()) + " of " +
                      Grouped(results.judged.size()) + " invariants" +
                      (unjudged.empty() ? "" : style.Doubtful("; no run reached" + Names(unjudged))) + "\n";
+  text += NotJudgedLines(results.rules, verbose);
   text += "  faults      " + Grouped(results.struck.size() - harmless.size()) + " of " +
           Grouped(results.struck.size()) + " kinds had an effect" +
           (harmless.empty() ? "" : style.Doubtful("; without effect:" + Names(harmless))) + "\n";
   if (!verbose) return text;
   text += "  coverage    " + Grouped(results.cells.size()) + " of " + Grouped(AllCells(results)) +
-          " cells of protocol, fault, role and phase; some are unreachable\n";
+          " cells of protocol, fault, role and phase; some faults cannot hit a node that is down\n";
   text += ParametersText(results);
   text += "  next run    reaches about " + Ratio(results.MetOnce(), results.runs) +
           " new cells, if it is drawn like these (" + Grouped(results.MetOnce()) + " were reached once: Good-Turing)\n";
@@ -345,6 +344,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
     WriteNames(out, "untried_settings", untried->settings);
   }
   WriteDemands(out, results);
+  WriteNotJudged(results.rules, out);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -183,6 +183,7 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
     struck[fault.kind].windows += fault.windows;
     struck[fault.kind].effects += fault.effects;
   }
+  rules.Add(report);
   if (!report.drawn.empty()) parameters[protocol].Add(report.drawn);
   for (const sim::CoverageCell& cell : report.coverage) {
     ++cells[protocol + " " + cell.kind + " " + std::string(cell.role) + " " + std::string(cell.phase)];
@@ -303,6 +304,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_hash(hash);
   }
   PrintTargets(results, proto);
+  StoreRules(results.rules, proto);
   PrintAssertions(results.assertions, proto);
   if (results.spans.runs > 0) PrintSpans(results.spans, *proto.mutable_spans());
   return scenarios::PrintText(proto);
@@ -363,6 +365,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   for (const auto& one : proto.assertion())
     results.assertions[{one.kind(), one.name()}] = {one.held(), one.failed(), one.runs()};
   ParseTargets(proto, results);
+  results.rules = ReadRules(proto);
   absl::StatusOr<DemandTotals> demands = ReadTotals(proto);
   if (!demands.ok()) return absl::InvalidArgumentError(where.Error("totals", std::string(demands.status().message())));
   results.demands = *std::move(demands);
@@ -428,6 +431,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   joined.max_undecided = {std::min(a.max_undecided.parts_per_billion, b.max_undecided.parts_per_billion)};
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
+  joined.rules.Join(b.rules);
   joined.stopped_at_violation |= b.stopped_at_violation;
   joined.sources.insert(b.sources.begin(), b.sources.end());
   while (joined.sources.size() > kMostSources) joined.sources.erase(std::prev(joined.sources.end()));

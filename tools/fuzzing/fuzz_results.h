@@ -12,6 +12,7 @@
 #include "protocols/core/fingerprint.h"
 #include "sim/assertion_counts.h"
 #include "sim/report.h"
+#include "tools/applicability/rule_coverage.h"
 #include "tools/experiments/parameter_coverage.h"
 #include "tools/fuzzing/traits.h"
 #include "tools/tallies/span_totals.h"
@@ -91,6 +92,7 @@ struct FuzzResults {
   sim::Ratio max_undecided{};         // of each target's runs
   bool stopped_at_violation = false;  // before its runs or its time were used up
   SourceHashes sources{};
+  RuleCoverage rules{};
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.

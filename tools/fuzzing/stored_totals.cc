@@ -117,4 +117,29 @@ absl::StatusOr<DemandTotals> ReadTotals(const faultline::tools::FuzzResults& fil
   return totals;
 }
 
+void StoreRules(const RuleCoverage& coverage, faultline::tools::FuzzResults& file) {
+  for (const auto& [name, total] : coverage.rules) {
+    faultline::tools::Rule& stored = *file.add_rule();
+    stored.set_monitor(name);
+    stored.set_runs(total.runs);
+    stored.set_judged(total.judged);
+    stored.set_left_out(total.left_out);
+    for (const auto& [need, runs] : total.needs) {
+      faultline::tools::Cell& added = *stored.add_need();
+      added.set_name(need);
+      added.set_runs(runs);
+    }
+  }
+}
+
+RuleCoverage ReadRules(const faultline::tools::FuzzResults& file) {
+  RuleCoverage coverage;
+  for (const faultline::tools::Rule& stored : file.rule()) {
+    RuleTotal& total = coverage.rules[stored.monitor()];
+    total = {stored.runs(), stored.judged(), stored.left_out(), {}};
+    for (const faultline::tools::Cell& need : stored.need()) total.needs[need.name()] = need.runs();
+  }
+  return coverage;
+}
+
 }  // namespace tools

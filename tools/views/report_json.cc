@@ -9,6 +9,7 @@
 #include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/monitor_json.h"
+#include "tools/views/not_judged_report.h"
 #include "tools/views/programs_report.h"
 #include "tools/views/service_report.h"
 #include "tools/views/span_report.h"
@@ -257,6 +258,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.promises) Write(*report.promises, out);
   if (report.needed_lossless_phase) out.Flag("lossless_phase", true);
   WriteLevels(report, out);
+  WriteNotJudged(report, out);
   out.EndObject();
   return out.Take();
 }

@@ -21,6 +21,7 @@
 #include "tools/views/assertion_report.h"
 #include "tools/views/calls_report.h"
 #include "tools/views/debug_text.h"
+#include "tools/views/not_judged_report.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
 #include "tools/views/service_report.h"
@@ -203,11 +204,12 @@ bool IsMet(const Summary& summary, std::string_view role) {
 }
 
 // For each kind of fault, its victims in this role by phase.
-std::string VictimsText(const Summary& summary, const std::string& role, const std::vector<std::string>& phases) {
+std::string VictimsText(const Summary& summary, const std::string& role, const CoverageAxes& axes) {
+  const std::vector<std::string> phases = axes.PhasesOf(role);
   constexpr std::size_t kCellWidth = 11;
   const auto width = [](const std::string& phase) { return phase.size() < kCellWidth ? kCellWidth : phase.size() + 1; };
-  std::string text = Padded("of a " + role, kKindWidth);
-  for (const std::string& phase : phases) text += Padded(phase, width(phase));
+  std::string text = Padded("of a " + axes.Shown(role), kKindWidth);
+  for (const std::string& phase : phases) text += Padded(axes.Shown(phase), width(phase));
   for (const auto& [kind, cells] : summary.cells) {
     text += "\n" + Label("") + Padded("  " + kind, kKindWidth);
     for (const std::string& phase : phases) {
@@ -220,15 +222,15 @@ std::string VictimsText(const Summary& summary, const std::string& role, const s
 
 std::string EmptyCells(const Summary& summary, const CoverageAxes& axes) {
   std::string text;
-  const std::size_t cells = summary.cells.size() * axes.roles.size() * axes.phases.size();
+  const std::size_t cells = summary.cells.size() * axes.cells.size();
   std::size_t empty = 0;
   for (const std::string& role : axes.roles) {
     if (!IsMet(summary, role)) {
-      empty += summary.cells.size() * axes.phases.size();
-      absl::StrAppend(&text, Label(""), "never a ", role, ": by any fault\n");
+      empty += summary.cells.size() * axes.PhasesOf(role).size();
+      absl::StrAppend(&text, Label(""), "never a ", axes.Shown(role), ": by any fault\n");
       continue;
     }
-    for (const std::string& phase : axes.phases) {
+    for (const std::string& phase : axes.PhasesOf(role)) {
       std::string kinds;
       std::size_t missing = 0;
       for (const auto& [kind, struck] : summary.cells) {
@@ -238,7 +240,7 @@ std::string EmptyCells(const Summary& summary, const CoverageAxes& axes) {
       }
       empty += missing;
       if (missing == 0) continue;
-      absl::StrAppend(&text, Label(""), "never a ", role, " ", phase, ":",
+      absl::StrAppend(&text, Label(""), "never a ", axes.Shown(role), " ", axes.Shown(phase), ":",
                       missing == summary.cells.size() ? " by any fault" : kinds, "\n");
     }
   }
@@ -253,7 +255,7 @@ std::string CoverageText(const Summary& summary, CoverageAxes axes) {
   }
   std::string text;
   for (const std::string& role : axes.roles) {
-    if (IsMet(summary, role)) text += Label(text.empty() ? "coverage" : "") + VictimsText(summary, role, axes.phases);
+    if (IsMet(summary, role)) text += Label(text.empty() ? "coverage" : "") + VictimsText(summary, role, axes);
   }
   return text + EmptyCells(summary, axes);
 }
@@ -419,8 +421,8 @@ std::string CausalityLine(const sim::Report& report) {
   return is_shown ? Label("causality") + "holds, " + Count(checks, "check") + "\n" : "";
 }
 
-// The invariants and the faults, in one line each.
-std::string TotalLines(const Summary& summary, const Style& style) {
+// The invariants and the faults, in one line each. The lines of `not_judged` go between them.
+std::string TotalLines(const Summary& summary, const std::string& not_judged, const Style& style) {
   std::uint64_t held = 0, checks = 0, idle = 0;
   for (const auto& [name, total] : summary.monitors) {
     const bool is_open = summary.inconclusive > 0 && total.inconclusive > total.no_occasion;
@@ -429,7 +431,8 @@ std::string TotalLines(const Summary& summary, const Style& style) {
     checks += total.judged;
   }
   std::string text = Label("invariants") + Grouped(held) + " of " + Grouped(summary.monitors.size()) + " held, " +
-                     Count(checks, "check") + (idle > 0 ? "; " + Grouped(idle) + " made no check\n" : "\n");
+                     Count(checks, "check") + (idle > 0 ? "; " + Grouped(idle) + " made no check\n" : "\n") +
+                     not_judged;
   if (summary.faults.empty()) return text;
   std::uint64_t windows = 0, effects = 0;
   std::vector<std::string> kinds, harmless;
@@ -468,8 +471,8 @@ std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const
   const std::string halted =
       report.halted > 0 ? Label("disk") + Count(report.halted, "node") + " halted, with a damaged disk\n" : "";
   return VerdictLine(plan, report, style) + ClusterLine(plan, report) + FirstLines(violated + undecided + unchecked) +
-         TotalLines(totals, style) + halted + LoadLines(plan, report) + CausalityLine(report) +
-         FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
+         TotalLines(totals, NotJudgedLines(report, false), style) + halted + LoadLines(plan, report) +
+         CausalityLine(report) + FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
 }
 
 std::string BriefSeedLine(const sim::Report& report, const Style& style) {
@@ -489,9 +492,9 @@ std::string BriefSummaryText(const sim::Plan& plan, const Summary& summary, cons
       inconclusive += MonitorTotalLine(name, summary, style);
     }
   }
-  return SummaryLine(plan, summary) + FirstLines(violated + inconclusive) + TotalLines(summary, style) +
-         LoadLines(plan, summary) + FirstLines(NoteLines(summary)) + Label("digest") +
-         core::ToHex(summary.digests.Finished()) + " of all runs\n";
+  return SummaryLine(plan, summary) + FirstLines(violated + inconclusive) +
+         TotalLines(summary, NotJudgedLines(summary.rules, false), style) + LoadLines(plan, summary) +
+         FirstLines(NoteLines(summary)) + Label("digest") + core::ToHex(summary.digests.Finished()) + " of all runs\n";
 }
 
 std::string RunText(const sim::Plan& plan, const sim::Report& report, const Style& style, bool windows) {
@@ -507,6 +510,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
   if (!unreached.empty())
     text += "  not checked, since the run ended at the violation: " + absl::StrJoin(unreached, ", ") + "\n";
   if (report.monitors.empty()) text += style.Doubtful("  no invariant applies\n");
+  text += NotJudgedLines(report, true);
   std::string label = "faults";
   for (const sim::FaultReport& fault : report.faults) {
     text += FaultLine(std::exchange(label, ""), fault, style);
@@ -555,6 +559,7 @@ std::string SeedLine(const sim::Plan& plan, const sim::Report& report, const Sty
 std::string SummaryText(const sim::Plan& plan, const Summary& summary, const Style& style) {
   std::string text = SummaryLine(plan, summary);
   for (const auto& [name, total] : summary.monitors) text += MonitorTotalLine(name, summary, style);
+  text += NotJudgedLines(summary.rules, true);
   std::string label = "faults";
   for (const auto& [kind, total] : summary.faults) text += FaultTotalLine(std::exchange(label, ""), kind, total, style);
   label = "announced";

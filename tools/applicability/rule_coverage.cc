@@ -1,0 +1,56 @@
+#include "tools/applicability/rule_coverage.h"
+
+#include <algorithm>
+
+namespace tools {
+
+std::string_view RuleTotal::CommonestNeed() const {
+  const auto most = std::ranges::max_element(needs, {}, [](const auto& need) { return need.second; });
+  return most == needs.end() ? std::string_view() : most->first;
+}
+
+bool RuleTotal::IsAlwaysExcluded() const {
+  std::uint64_t excluded = 0;
+  for (const auto& [need, count] : needs) excluded += count;
+  return runs > 0 && excluded == runs;
+}
+
+bool RuleTotal::IsSeldom() const {
+  constexpr std::uint64_t kRunsForOne = 20;
+  return runs >= kRunsForOne && judged < (runs + kRunsForOne - 1) / kRunsForOne && judged + left_out > 0 &&
+         !IsAlwaysExcluded();
+}
+
+void RuleCoverage::Add(const sim::Report& report) {
+  for (const sim::MonitorReport& monitor : report.monitors) {
+    // An invariant that the scenario names is listed even if it does not apply.
+    if (monitor.judged == 0 && std::ranges::count(report.not_judged, monitor.name, &sim::NotJudged::invariant) > 0)
+      continue;
+    RuleTotal& total = rules[monitor.name];
+    ++total.runs;
+    total.judged += monitor.judged > 0 ? 1 : 0;
+  }
+  std::string_view last;
+  for (const auto& [invariant, broken] : report.not_judged) {
+    if (invariant == last || (broken != nullptr && broken->of != sim::Assumption::Of::kSetting)) continue;
+    last = invariant;
+    RuleTotal& total = rules[invariant];
+    ++total.runs;
+    ++total.left_out;
+    if (broken == nullptr) continue;
+    const auto known = total.needs.find(broken->need);
+    ++(known != total.needs.end() ? known : total.needs.emplace(broken->need, 0).first)->second;
+  }
+}
+
+void RuleCoverage::Join(const RuleCoverage& other) {
+  for (const auto& [name, more] : other.rules) {
+    RuleTotal& total = rules[name];
+    total.runs += more.runs;
+    total.judged += more.judged;
+    total.left_out += more.left_out;
+    for (const auto& [need, runs] : more.needs) total.needs[need] += runs;
+  }
+}
+
+}  // namespace tools

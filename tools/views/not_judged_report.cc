@@ -1,0 +1,149 @@
+#include "tools/views/not_judged_report.h"
+
+#include <algorithm>
+#include <cstddef>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
+#include "absl/strings/str_split.h"
+#include "invariants/invariant.h"
+#include "scenarios/format/text.h"
+#include "tools/support/number_text.h"
+
+namespace tools {
+namespace not_judged_report {
+namespace {
+
+// A paragraph behind a label, broken at spaces.
+std::string Labelled(std::string_view label, const std::string& text) {
+  constexpr std::size_t kIndent = 14, kWidth = 110;
+  std::string lines, line = absl::StrCat("  ", std::string(label));
+  line.resize(kIndent - 1, ' ');
+  const std::vector<std::string> words = absl::StrSplit(scenarios::Printable(text), ' ');
+  for (const std::string& word : words) {
+    if (line.size() > kIndent && line.size() + 1 + word.size() > kWidth)
+      lines += std::exchange(line, std::string(kIndent + 1, ' ')) + "\n";
+    line += " " + word;
+  }
+  return lines + line + "\n";
+}
+
+// The invariants by their need, in the order of first appearance.
+class Groups {
+ public:
+  void Add(std::string_view need, const std::string& invariant) {
+    auto group = std::ranges::find(groups_, need, &Group::need);
+    if (group == groups_.end()) group = groups_.insert(group, {need, {}});
+    group->invariants.push_back(invariant);
+  }
+  [[nodiscard]] std::string Lines() const {
+    std::string text;
+    for (const auto& [need, names] : groups_) {
+      const std::string verb = names.size() == 1 ? ": it needs " : ": they need ";
+      text += Labelled(text.empty() ? "not judged" : "", absl::StrJoin(names, ", ") + verb + std::string(need));
+    }
+    return text;
+  }
+
+ private:
+  struct Group {
+    std::string_view need;
+    std::vector<std::string> invariants;
+  };
+  std::vector<Group> groups_;
+};
+
+std::string WhyIdle(const std::string& name) {
+  const invariants::Invariant* invariant = invariants::Find(name);
+  const std::string why(invariant == nullptr ? "" : invariant->make()->NoOccasion(1));
+  return why.empty() ? std::string(sim::kJudgedNothing) : why;
+}
+
+std::string_view KindName(const sim::Assumption* broken) {
+  if (broken == nullptr) return "no_occasion";
+  return broken->of == sim::Assumption::Of::kSetting ? "setting" : "kind_of_run";
+}
+
+std::string SeldomLines(const RuleCoverage& coverage, bool verbose) {
+  std::vector<std::string> items;
+  for (const auto& [name, total] : coverage.rules) {
+    if (!total.IsSeldom()) continue;
+    std::string& item =
+        items.emplace_back(name + " judged " + Grouped(total.judged) + " of " + Count(total.runs, "run"));
+    if (!verbose) continue;
+    const auto need = total.needs.find(total.CommonestNeed());
+    item += need == total.needs.end() ? ": " + WhyIdle(name) : "; " + Grouped(need->second) + " lacked " + need->first;
+  }
+  if (!verbose) return items.empty() ? "" : Labelled("seldom", absl::StrJoin(items, ", "));
+  std::string text;
+  for (const std::string& item : items) text += Labelled(text.empty() ? "seldom" : "", item);
+  return text;
+}
+
+}  // namespace
+}  // namespace not_judged_report
+
+std::string NotJudgedLines(const sim::Report& report, bool verbose) {
+  not_judged_report::Groups groups;
+  std::string idle;
+  std::string_view last;
+  for (const auto& [invariant, broken] : report.not_judged) {
+    const bool is_first = std::exchange(last, invariant) != invariant;
+    if (broken == nullptr) {
+      if (verbose && !report.violation)
+        idle += not_judged_report::Labelled(idle.empty() ? "idle" : "",
+                                            invariant + ": " + not_judged_report::WhyIdle(invariant));
+    } else if (verbose || (is_first && broken->of == sim::Assumption::Of::kSetting)) {
+      groups.Add(broken->need, invariant);
+    }
+  }
+  return groups.Lines() + idle;
+}
+
+std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose) {
+  not_judged_report::Groups groups;
+  for (const auto& [name, total] : coverage.rules) {
+    if (total.IsAlwaysExcluded()) groups.Add(total.CommonestNeed(), name);
+  }
+  return groups.Lines() + not_judged_report::SeldomLines(coverage, verbose);
+}
+
+void WriteNotJudged(const sim::Report& report, FieldWriter& out) {
+  if (report.not_judged.empty()) return;
+  out.Key("not_judged");
+  out.BeginArray();
+  for (const auto& [invariant, broken] : report.not_judged) {
+    out.BeginObject();
+    out.Text("name", invariant);
+    out.Text("kind", not_judged_report::KindName(broken));
+    if (broken != nullptr) {
+      out.Text("assumption", broken->name);
+      out.Text("needs", broken->need);
+    }
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+void WriteNotJudged(const RuleCoverage& coverage, FieldWriter& out) {
+  const auto is_listed = [](const auto& rule) { return rule.second.IsAlwaysExcluded() || rule.second.IsSeldom(); };
+  if (std::ranges::none_of(coverage.rules, is_listed)) return;
+  out.Key("seldom_judged");
+  out.BeginArray();
+  for (const auto& rule : coverage.rules) {
+    if (!is_listed(rule)) continue;
+    const auto& [name, total] = rule;
+    out.BeginObject();
+    out.Text("name", name);
+    out.Whole("runs", total.runs);
+    out.Whole("judged", total.judged);
+    if (!total.needs.empty()) out.Text("needs", total.CommonestNeed());
+    out.EndObject();
+  }
+  out.EndArray();
+}
+
+}  // namespace tools

@@ -1,0 +1,21 @@
+// The invariants that a run or a campaign left out, as lines of a report and as JSON.
+#pragma once
+
+#include <string>
+
+#include "sim/report.h"
+#include "tools/applicability/rule_coverage.h"
+#include "tools/views/json_fields.h"
+
+namespace tools {
+
+// "  not judged  leader-kept, stable-leader: they need …", a line for each assumption that the settings break.
+// `verbose` adds those that the kind of run breaks, and the backstops that had nothing to check.
+std::string NotJudgedLines(const sim::Report& report, bool verbose);
+// The same for the invariants that the settings kept from all runs, and then those that judged few runs.
+std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose);
+
+void WriteNotJudged(const sim::Report& report, FieldWriter& out);
+void WriteNotJudged(const RuleCoverage& coverage, FieldWriter& out);
+
+}  // namespace tools
