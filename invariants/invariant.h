@@ -469,6 +469,9 @@ class Seats {
   void Excuse(std::span<const std::string_view> names, const std::string& why);
   // The run expects a violation of this invariant, which is therefore no backstop.
   void Expect(std::string_view name);
+  // The fact is silent from now on. No invariant that needs it can still be violated, and none that handles it has an
+  // alarm.
+  void Withdraw(FactTag fact);
   // Whether the run must continue, because a preferred violation could still replace the result of `broken`.
   bool GoesOn() const;
   // Why this invariant of the catalogue does not apply to the run. Empty if it applies.

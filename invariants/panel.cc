@@ -267,6 +267,15 @@ void Seats::Expect(std::string_view name) {
   for (Seat& seat : seats_) seat.backstop &= seat.name != name;
 }
 
+void Seats::Withdraw(FactTag fact) {
+  if (Holds(silent_, fact)) return;
+  silent_.push_back(fact);
+  core::EraseIf(alarms_, [&](const Alarm& alarm) { return seats_[alarm.seat].monitor->HandlerOf(fact) != nullptr; });
+  for (Seat& seat : seats_) {
+    if (Holds(seat.monitor->Facts(), fact)) seat.monitor->excuse = "its guarantee has lapsed";
+  }
+}
+
 bool Seats::GoesOn() const {
   if (wanted_ < seats_.size()) return broken_ != wanted_;
   return broken_ < seats_.size() && seats_[broken_].backstop;

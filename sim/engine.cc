@@ -78,8 +78,7 @@ Engine::~Engine() = default;
   const Network::Flight flight = physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
     scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
   });
-  if (core::Rarely(flight.outcome == Network::Flight::Outcome::kLost))
-    callers_.outages.LostPacket(from, to, physics_.now);
+  if (core::Rarely(flight.outcome == Network::Flight::Outcome::kLost)) NoteLoss(from, to);
   const bool is_cut = core::Rarely(flight.outcome == Network::Flight::Outcome::kUndecided) &&
                       physics_.network.CutPlainly(from, to, physics_.effects);
   return is_cut ? Network::Flight{0, Network::Flight::Outcome::kLost} : flight;
@@ -97,7 +96,7 @@ Engine::Passage Engine::CheckPassage(const Event& event, std::uint32_t from, std
   const Network::Retransmission again = network.Retransmit(from, to, number, physics_.now, chooser_, physics_.effects);
   // An export that waits at a cut link says nothing of the other nodes. ServiceMeter knows whether all are cut off.
   const bool waits_at_cut = again.step != Step::kNone && network.IsCut(from, to);
-  if (again.is_unlucky || waits_at_cut) callers_.outages.LostPacket(from, to, physics_.now);
+  if (again.is_unlucky || waits_at_cut) NoteLoss(from, to);
   if (again.step == Step::kGivenUp) return Passage::kKilled;
   core::TrueTime until = again.until;
   if (again.step == Step::kNone) {

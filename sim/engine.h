@@ -195,6 +195,10 @@ class Engine {
   [[nodiscard]] std::optional<SettlePhase> PhaseAfter(PendingWork pending) const;
   // The links lost packets until a stall made them stop.
   [[nodiscard]] bool has_stopped_losing() const { return phase_.is_lossless && IsAnyLinkLossy(); }
+  // Those of Plan::provisional whose assumption the run has broken so far.
+  [[nodiscard]] std::vector<Exclusion> Lapsed() const;
+  // Whether that list may have grown since the last call.
+  bool HasNewLapse() { return physics_.network.TakeNewLongWait(); }
   // Why a machine has ended the run; empty: none has.
   const std::string& cut_short() const { return cut_short_; }
   // Matches a program's action (programs/moment.h) against the triggers. True: a fault begins at this instant.
@@ -265,6 +269,8 @@ class Engine {
   facts::Vitals VitalsWith(std::size_t pending) const;
   // Without the parts that need the nodes or their packets (engine_health.cc).
   [[nodiscard]] facts::Health HealthOfMembers() const;
+  // A link has lost a packet by chance, or holds it behind a lost one.
+  [[gnu::cold]] void NoteLoss(std::uint32_t from, std::uint32_t to);
   // Moves the end of the run to the start of a new closing phase.
   void LengthenSettle(const SettlePhase& next, NodeControl& control);
   // At that start: begins the closing phase and moves the end again. False: the run has reached its real end.

@@ -25,9 +25,31 @@ facts::Health Engine::HealthOfMembers() const {
   health.link_since = [this](core::NodeId from, core::NodeId to) {
     return health_.disturbances().LinkSince(core::Number(from), core::Number(to));
   };
+  health.lost_at = [this](core::NodeId a, core::NodeId b) {
+    return health_.disturbances().LostAt(core::Number(a), core::Number(b));
+  };
   health.messages = physics_.network.counts().sent;
+  if (plan_->exports.applications > 0 && kOnceInOrder.is_met(*plan_))
+    health.messages = physics_.network.SentByMembers();
+  health.spans = callers_.liveness.spans();
   health.requests = requests().sent;
   return health;
+}
+
+void Engine::NoteLoss(std::uint32_t from, std::uint32_t to) {
+  callers_.outages.LostPacket(from, to, physics_.now);
+  health_.disturbances().NoteLoss(from, to, physics_.now);
+}
+
+std::vector<Exclusion> Engine::Lapsed() const {
+  const Network& network = physics_.network;
+  const bool of_callers = network.HadLongWait(LinkClass::kClient) || network.HadLongWait(LinkClass::kExport);
+  std::vector<Exclusion> lapsed;
+  for (const Exclusion& exclusion : plan_->provisional) {
+    if (exclusion.broken == &kShortQueues ? network.HadLongWait(LinkClass::kPeer) : of_callers)
+      lapsed.push_back(exclusion);
+  }
+  return lapsed;
 }
 
 void Engine::TellPauses(NodeControl& control) {

@@ -294,6 +294,8 @@ struct ExportTimes {
   core::Duration batching{};     // until an application exports a span
   core::Duration first_retry{};  // a timeout and the shortest back-off
   core::Duration pipeline{};     // a request's own work, and the way through all tiers
+  core::Duration timeout{};      // of one attempt
+  std::uint32_t applications = 0;
 };
 
 // A protocol's `Config::OwesService`. Empty: a majority owes service.
@@ -386,7 +388,8 @@ struct Plan {
   Ratio delay_share{Ratio::kBillion};
   std::optional<Ratio> downstream_availability{};  // of each hop after the first
   bool is_typed_seed = false;                      // the scenario is explored, and this seed runs it as typed
-  std::vector<Exclusion> exclusions{};  // the facts that its settings turn off; see tools/applicability/exclusions.h
+  std::vector<Exclusion> exclusions{};   // the facts that its settings turn off; see tools/applicability/exclusions.h
+  std::vector<Exclusion> provisional{};  // those that the run turns off if it shows their assumption to be broken
 };
 
 }  // namespace sim

@@ -237,9 +237,27 @@ std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& o
   return options.stop != nullptr && options.stop->load(std::memory_order_relaxed) ? "stopped" : "";
 }
 
-void CompleteMonitors(const Watched& watched, const Plan& plan, Report& report) {
+// An invariant whose guarantee has lapsed during the run counts only if it was violated before.
+void ReportNotJudged(Watched& watched, const Plan& plan, Report& report) {
+  std::vector<Exclusion> exclusions = watched.engine().Lapsed();
+  if (exclusions.empty()) {
+    report.not_judged = ListNotJudged(watched.silenced(), plan.exclusions);
+    return;
+  }
+  exclusions.insert(exclusions.begin(), plan.exclusions.begin(), plan.exclusions.end());
+  report.not_judged = ListNotJudged(watched.silenced(), exclusions);
+  for (const MonitorReport& monitor : report.monitors) {
+    if (monitor.outcome == Outcome::kViolated)
+      std::erase_if(report.not_judged, [&](const NotJudged& one) { return one.invariant == monitor.name; });
+  }
+  std::erase_if(report.monitors, [&](const MonitorReport& monitor) {
+    return std::ranges::count(report.not_judged, monitor.name, &NotJudged::invariant) > 0;
+  });
+}
+
+void CompleteMonitors(Watched& watched, const Plan& plan, Report& report) {
   for (MonitorReport& monitor : report.monitors) ReportCaveats(plan, monitor);
-  report.not_judged = ListNotJudged(watched.silenced(), plan.exclusions);
+  ReportNotJudged(watched, plan, report);
   ReportAbsent(plan, watched, report);
   std::erase_if(report.not_judged, [](const NotJudged& one) { return one.broken->of == Assumption::Of::kProtocol; });
   for (const std::string& name : plan.without) {

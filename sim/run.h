@@ -218,6 +218,7 @@ class WatchedWorld final : public Watched {
       if (!world_.Step(watcher_)) return false;
       context.event = world_.events();
       if constexpr (kHasAlarms) {
+        if (world_.HasNewLapse()) WithdrawLapsed();
         if (core::Rarely(panel_.IsAlarmDue())) TellHealth();
       }
       if constexpr (MachineNode<N>) {
@@ -286,6 +287,9 @@ class WatchedWorld final : public Watched {
       if (!is_final) report.monitors.back().work = monitor.work;
       report.monitors.back().is_hopeless = monitor.violation.empty() && monitor.details.is_hopeless;
     }
+  }
+  [[gnu::cold, gnu::noinline]] void WithdrawLapsed() requires kHasAlarms {
+    for (const Exclusion& lapsed : world_.Lapsed()) panel_.Withdraw(lapsed.fact);
   }
   [[gnu::noinline]] void TellHealth() requires kHasAlarms { panel_.OnHealth(world_.Health()); }
 

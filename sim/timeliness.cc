@@ -5,7 +5,8 @@
 namespace sim {
 
 bool IsTimely(const Plan& plan) {
-  return plan.answer_within && MeetsAll(plan, {&kSmallDrift, &kLosslessMembers, &kNoBandwidth, &kLongestAnswerInTime});
+  const bool knows_delays = plan.peer.bandwidth == 0 || !plan.provisional.empty();  // the run then watches its queues
+  return plan.answer_within && knows_delays && MeetsAll(plan, {&kSmallDrift, &kLosslessMembers, &kLongestAnswerInTime});
 }
 
 }  // namespace sim

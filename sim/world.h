@@ -772,7 +772,7 @@ class World : public Engine {
                           if (causes_) RecordCopy(kind, slot, physics_.now + delay);
                           Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
                         });
-    if (is_unlucky) callers_.outages.LostPacket(from, to, physics_.now);
+    if (is_unlucky) NoteLoss(from, to);
   }
 
   // Like Send, but faster on a plain link. `pack` stores the content in `slab`.

@@ -262,6 +262,7 @@ template <class Node>
     if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
   }
   if (run.observer != nullptr) panel.AddObserver(*run.observer);
+  SupplyPromises(run, panel);
   // After the run, with no local Report: its destructor would be compiled here.
   const absl::Cleanup count = [&] {
     CountSpans(panel.tally(), panel.logs(), run);

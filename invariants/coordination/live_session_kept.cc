@@ -50,7 +50,7 @@ struct LiveSessionKept {
     alarm = kNever;
     const std::optional<facts::LeaseRequested> lease = std::exchange(expired, std::nullopt);
     const bool is_calm = health.is_calm && !health.MayAffectAnyNode();
-    if (!lease || !is_calm || now - health.since < lease->ttl + promise.recovery || ++lost <= kExcused)
+    if (!lease || !is_calm || now - QuietSince(health) < lease->ttl + promise.recovery || ++lost <= kExcused)
       return Ruling::Noted();
     return Ruling::Broken("the session ", lease->session, " of ", lease->session.node, " has expired after ",
                           InMilliseconds(now - health.since), " without any fault; it is the second such session");

@@ -66,7 +66,7 @@ struct PromptAbort {
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime /*now*/) {
     alarm = kNever;
     const std::optional<Watch> overdue = std::exchange(watch, std::nullopt);
-    if (!overdue || LinkedSince(health, overdue->coordinator, overdue->part.participant) > overdue->aborted ||
+    if (!overdue || LosslessSince(health, overdue->coordinator, overdue->part.participant) > overdue->aborted ||
         ++late <= kExcused)
       return Ruling::Noted();
     return Ruling::Broken(overdue->part.participant, " held the locks of ", overdue->part.id, " for more than ", within,

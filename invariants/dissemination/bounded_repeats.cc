@@ -49,7 +49,8 @@ struct BoundedRepeats {
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime /*now*/) {
     alarm = kNever;
     const auto [repeated, first, last, times] = std::exchange(watches[suspect], {});
-    if (times < kOften || health.MayAffectAnyNode() || LinkedSince(health, repeated.from, suspect) > first)
+    if (times < kOften || last - first <= WithSpans(promise.within, promise.per_span, health) ||
+        health.MayAffectAnyNode() || LinkedSince(health, repeated.from, suspect) > first)
       return Ruling::Noted();
     return Ruling::Broken(core::Texts(repeated.from, " has sent ", suspect, " the known update ", Name(repeated.name),
                                       " ", times, " times in ", InMilliseconds(last - first),

@@ -38,7 +38,7 @@ struct MemberLearns {
   core::FingerprintMap<bool> superseded;      // by name
   NameSet owed;
   core::List<core::NodeId> debtors;  // the group at `owed_since`
-  std::uint32_t groups{};            // so far; each begins with the next member
+  std::uint32_t groups{};            // so far; each begins with another member
   bool has_views{};
   core::TrueTime owed_since{};
   ByNode<Debt> debts;
@@ -81,14 +81,15 @@ struct MemberLearns {
     alarm = now + promise.recovery / kLooksPerRecovery;
     std::uint32_t paid = 0;
     bool is_pending = false;
+    const core::Duration within = WithSpans(promise.within, promise.per_span, health);
     if (!IsGroupIntact(health)) debtors.clear();
     for (const core::NodeId node : debtors) {
       Debt& debt = debts[node];
       if (debt.lacks == 0) continue;
       if (const std::uint64_t lacks = LackedBy(node); lacks < debt.lacks) debt = {lacks, now};
-      if (now - debt.since > promise.within) {
+      if (now - debt.since > within) {
         if (const std::optional<facts::UpdateName> name = FirstLiveLackedBy(node))
-          return Overdue(node, *name, now - debt.since);
+          return Overdue(node, *name, now - debt.since, within);
         debt.lacks = 0;
       }
       is_pending |= debt.lacks > 0;
@@ -100,6 +101,7 @@ struct MemberLearns {
 
  private:
   static constexpr int kLooksPerRecovery = 2;
+  static constexpr std::size_t kMostDebtors = 64;  // a look takes quadratic time
 
   static bool IsLinkedToAll(core::NodeId node, const core::List<core::NodeId>& group, core::TrueTime since,
                             const facts::Health& health) {
@@ -112,11 +114,11 @@ struct MemberLearns {
   }
   core::List<core::NodeId> NextGroup(const facts::Health& health, core::TrueTime now) {
     core::List<core::NodeId> group;
-    for (std::uint32_t place = 0; place < health.members; ++place) {
+    for (std::uint32_t place = 0; place < health.members && group.size() < kMostDebtors; ++place) {
       const core::NodeId node{(groups + place) % health.members};
       if (health.undisturbed_since(node) <= now && IsLinkedToAll(node, group, now, health)) group.push_back(node);
     }
-    ++groups;
+    groups += health.members > kMostDebtors ? kMostDebtors - 1 : 1;
     return group;
   }
   void Owe(const core::List<core::NodeId>& group, core::TrueTime now) {
@@ -139,11 +141,12 @@ struct MemberLearns {
     });
     return first;
   }
-  [[nodiscard]] Ruling Overdue(core::NodeId node, const facts::UpdateName& first, core::Duration waited) const {
+  static Ruling Overdue(core::NodeId node, const facts::UpdateName& first, core::Duration waited,
+                        core::Duration within) {
     return Ruling::Broken(core::Texts(node, " does not know ", Name(first), ", and has caught up no further for ",
                                       InMilliseconds(waited),
                                       ", although it reaches a member that knows it; the bound is ",
-                                      InMilliseconds(promise.within)))
+                                      InMilliseconds(within)))
         .With({.nodes = {node}});
   }
 };

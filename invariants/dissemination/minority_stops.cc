@@ -92,7 +92,7 @@ struct MinorityStops {
     for (const core::NodeId node : SideOf(writer, health)) {
       if (std::ranges::count(own.members, node) == 0) continue;
       if (members[node].installed.view < own.view) return std::nullopt;
-      since = std::max(since, members[node].installed_at);
+      since = std::max({since, members[node].installed_at, health.lost_at(node, facts::kNobody)});
       ++present;
     }
     if (present == 0 || 2 * present > own.members.size() || !AreAllUndisturbed(health)) return std::nullopt;

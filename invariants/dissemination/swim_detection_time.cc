@@ -52,6 +52,7 @@ struct SwimDetectionTime {
   };
   facts::DetectionPromised promise;
   ByNode<Observer> observers;
+  std::uint32_t looks{};
   core::TrueTime alarm = kNever;
 
   Ruling On(core::NodeId /*nobody*/, const facts::DetectionPromised& f) {
@@ -78,7 +79,8 @@ struct SwimDetectionTime {
     alarm = now + promise.suspicion / kLooksPerSuspicion;
     observers.values.resize(std::max<std::size_t>(observers.values.size(), health.members));
     std::uint32_t judged = 0;
-    for (std::uint32_t node = 0; node < health.members; ++node) {
+    const std::uint32_t step = (health.members - 1) / kMostObservers + 1;
+    for (std::uint32_t node = looks++ % step; node < health.members; node += step) {
       if (health.undisturbed_since(core::NodeId{node}) > now) continue;
       for (std::uint32_t member = 0; member < health.members; ++member) {
         if (member == node) continue;
@@ -92,6 +94,7 @@ struct SwimDetectionTime {
 
  private:
   static constexpr int kLooksPerSuspicion = 2;
+  static constexpr std::uint32_t kMostObservers = 64;  // in one look, which takes cubic time in a partition
 
   Ruling CountProbe(core::NodeId node) {
     ++observers[node].probes;

@@ -55,14 +55,14 @@ struct ViewFollowsHealth {
     if (!std::exchange(is_judged, true) && !health.MayAffectAnyNode()) {
       if (Ruling ruling = JudgeChange(health, now); ruling.broken()) return ruling;
     }
-    if (now - health.since <= promise.within || health.MayAffectAnyNode()) return Ruling::Noted();
+    const core::Duration within = WithSpans(promise.within, promise.per_span, health);
+    if (now - QuietSince(health) <= within || health.MayAffectAnyNode()) return Ruling::Noted();
     for (const core::NodeId node : health.healthy) {
       const facts::ViewInstalled& installed = views[node];
       if (std::ranges::is_permutation(installed.members, health.healthy)) continue;
       return Ruling::Broken(core::Texts(node, " is in view ", installed.view, " of ", installed.members, ", although ",
                                         health.healthy, " have been the healthy members for ",
-                                        InMilliseconds(now - health.since), "; the bound is ",
-                                        InMilliseconds(promise.within)))
+                                        InMilliseconds(now - health.since), "; the bound is ", InMilliseconds(within)))
           .With({.nodes = {node}});
     }
     return Ruling::Fine(static_cast<std::uint32_t>(health.healthy.size()));
@@ -71,6 +71,7 @@ struct ViewFollowsHealth {
  private:
   [[nodiscard]] Ruling JudgeChange(const facts::Health& health, core::TrueTime now) const {
     const core::TrueTime by = std::max(previous.since - answer, now - promise.recovery);
+    if (health.lost_at(facts::kNobody, facts::kNobody) >= now - promise.recovery) return Ruling::Noted();
     for (const core::NodeId member : previous.installed.members) {
       const auto is_linked = [&](core::NodeId other) { return LinkedSince(health, member, other) <= by; };
       if (std::ranges::count(latest.installed.members, member) > 0 ||

@@ -1,6 +1,8 @@
 // Leader kept: no member deposes a leader that a majority still hears. A member that returns from a partition, or that
 // cannot reach the leader, first asks whether it could win. leader-under-load checks only the time without faults.
 //
+// A member does not count as hearing the leader if their link has lost a packet.
+//
 // A fault may have kept a won poll from its candidate, so the candidate must have been undisturbed too, or have lost
 // its polls in a restart. A change of the members or of the leader ends the check, since removed members may elect
 // their own.
@@ -85,7 +87,7 @@ struct LeaderKept {
     const core::TrueTime by = deposed.active - recovery;
     const auto hears = [&](core::NodeId node) {
       const Following& follower = following[node];
-      return follower.epoch == deposed.epoch && follower.since <= by && LinkedSince(health, old, node) <= by;
+      return follower.epoch == deposed.epoch && follower.since <= by && LosslessSince(health, old, node) <= by;
     };
     if (health.MayAffectAnyNode() || MayHaveOldPoll(health, by) || !hears(old) || !logs.HasMajority(hears))
       return Ruling::Fine();

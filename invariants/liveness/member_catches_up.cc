@@ -87,28 +87,33 @@ struct MemberCatchesUp {
       const core::NodeId node{number};
       auto& [applied, snapshot, goal, is_leaving] = members[node];
       reached += goal && applied >= goal->index ? 1 : 0;
-      if (goal && (applied >= goal->index || !IsOwed(node, leading, goal->since, health, logs))) goal.reset();
-      if (!goal && applied < furthest && !is_leaving && IsOwed(node, leading, now, health, logs))
+      if (goal && (applied >= goal->index || !Follows(node, leading, goal->since, health, logs))) goal.reset();
+      if (!goal && applied < furthest && !is_leaving && Follows(node, leading, now, health, logs))
         goal = {furthest, now, applied};
-      if (!goal || leader.active - goal->since <= TimeFor(*goal, compacted)) continue;
+      if (!goal || leader.active - goal->since <= TimeFor(*goal, compacted, health)) continue;
+      // Only an overdue goal gets this check, which would make each look take quadratic time.
+      if (!logs.HasMajority([&](core::NodeId other) { return LinkedSince(health, node, other) <= goal->since; })) {
+        goal.reset();
+        continue;
+      }
       return Ruling::Broken(core::Texts(node, " has applied up to ", applied, ", but its leader ", leading, " was at ",
                                         goal->index, " already ", InMilliseconds(now - goal->since),
                                         " ago, and no fault has affected either since; the bound is ",
-                                        InMilliseconds(TimeFor(*goal, compacted))))
+                                        InMilliseconds(TimeFor(*goal, compacted, health))))
           .With({.nodes = {node, leading}});
     }
     return Ruling::Fine(reached);
   }
 
  private:
-  [[nodiscard]] core::Duration TimeFor(const Goal& goal, core::Index compacted) const {
+  [[nodiscard]] core::Duration TimeFor(const Goal& goal, core::Index compacted, const facts::Health& health) const {
     const auto rounds = static_cast<std::int64_t>((goal.index.value - goal.from.value) / promise.batch + 1);
-    return promise.within + promise.round * rounds + (compacted > goal.from ? promise.snapshots : core::Duration{});
+    return promise.within + promise.round * rounds +
+           (compacted > goal.from ? WithSpans(promise.snapshots, promise.per_span, health) : core::Duration{});
   }
-  [[nodiscard]] bool IsOwed(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
-                            const LogViews& logs) const {
-    const auto is_linked = [&](core::NodeId other) { return LinkedSince(health, node, other) <= since; };
-    return leader.elected <= since && logs.IsMember(node) && is_linked(leading) && logs.HasMajority(is_linked);
+  [[nodiscard]] bool Follows(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
+                             const LogViews& logs) const {
+    return leader.elected <= since && LinkedSince(health, node, leading) <= since && logs.IsMember(node);
   }
 };
 

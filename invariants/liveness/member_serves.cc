@@ -13,6 +13,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
+#include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 
 namespace invariants::member_serves {
@@ -22,7 +23,7 @@ struct MemberServes {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no request was served";
   static constexpr std::uint32_t kFailures = 8;
-  using OptionalFacts = std::variant<facts::SnapshotRestored>;
+  using OptionalFacts = core::JoinVariants<facts::OfCallers, std::variant<facts::SnapshotRestored>>;
 
   struct Request {
     core::NodeId target{};
@@ -38,11 +39,13 @@ struct MemberServes {
   ByNode<std::array<Streak, 2>> streaks;  // by member: of reads, of writes
   std::array<std::uint64_t, 2> served{};
   core::Duration recovery{};
+  std::uint32_t unlucky{};  // so many failures, and as many recovery timeouts, may be due to lost packets
   Request suspect;
   core::TrueTime alarm = core::TrueTime::max();
 
   Ruling On(core::NodeId /*nobody*/, const facts::EveryMemberServes& f) {
     recovery = f.recovery;
+    unlucky = f.attempts - 1;
     return Ruling::Noted();
   }
   Ruling On(core::NodeId client, const facts::Invoked& f) {
@@ -70,7 +73,7 @@ struct MemberServes {
     streak.last = f.at;
     streak.served_before = ServedLike(request);
     streak.clients.push_back(client);
-    if (streak.clients.size() < kFailures || streak.last - streak.first < kRecoveries * recovery)
+    if (streak.clients.size() < kFailures + unlucky || streak.last - streak.first < (kRecoveries + unlucky) * recovery)
       return Ruling::Noted();
     suspect = request;
     alarm = f.at;
@@ -97,7 +100,7 @@ struct MemberServes {
   }
 
  private:
-  static constexpr int kRecoveries = 3;  // a member may need some timeouts to join at the start
+  static constexpr std::uint32_t kRecoveries = 3;  // a member may need some timeouts to join at the start
 
   Streak& StreakOf(const Request& request) { return streaks[request.target][request.writes ? 1 : 0]; }
   std::uint64_t& ServedLike(const Request& request) { return served[request.writes ? 1 : 0]; }
@@ -117,8 +120,7 @@ void Rejected(Story& story) { FailAtSecondNode(story, MemberServes::kFailures); 
 
 REGISTER_INVARIANT("member-serves", MemberServes,
                    "no healthy member keeps failing the requests that other members serve",
-                   "Huang et al., Gray Failure (differential observability)", facts::EveryMemberServes, facts::Invoked,
-                   facts::Returned, facts::Abandoned);
+                   "Huang et al., Gray Failure (differential observability)", facts::EveryMemberServes);
 
 }  // namespace
 }  // namespace invariants::member_serves

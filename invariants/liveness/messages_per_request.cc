@@ -62,8 +62,8 @@ struct MessagesPerRequest {
     const std::uint64_t entries = last->most_applied.value - before->least_applied.value;
     if (messages <= kPerNode * health.members * (std::max(requests, entries) + heartbeats)) return Ruling::Fine();
     return Ruling::Broken("while no fault began or ended, ", health.members, " nodes and their clients sent ", messages,
-                          " messages for ", requests, " requests and ", heartbeats, " heartbeats; each may take ",
-                          kPerNode, " for each node");
+                          " messages for ", std::max(requests, entries), " requests and ", heartbeats,
+                          " heartbeats; each may take ", kPerNode, " for each node");
   }
 
   Ruling On(core::NodeId /*node*/, const facts::Calm& f) {

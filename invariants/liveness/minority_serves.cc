@@ -11,6 +11,8 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "invariants/liveness/linked.h"
+#include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 
 namespace invariants::minority_serves {
@@ -20,6 +22,7 @@ struct MinorityServes {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no request was served";
   static constexpr std::uint32_t kFailures = 3;
+  using OptionalFacts = facts::OfCallers;
 
   struct Request {
     core::NodeId target{};
@@ -65,7 +68,7 @@ struct MinorityServes {
     const core::List<core::NodeId> undisturbed = health.undisturbed();
     const auto is_owed = [&](core::NodeId client) {
       return std::ranges::binary_search(undisturbed, client) && !health.is_cut(client, member) &&
-             !health.is_cut(member, client);
+             !health.is_cut(member, client) && health.lost_at(client, member) < streak.first_sent;
     };
     if (!std::ranges::binary_search(undisturbed, member) || !std::ranges::all_of(streak.clients, is_owed))
       return Ruling::Noted();
@@ -98,8 +101,7 @@ void Rejected(Story& story) { FailAtSecondNode(story, core::NodeId{0}); }
 
 REGISTER_INVARIANT("minority-serves", MinorityServes,
                    "a healthy member answers the clients that reach it, on either side of a partition",
-                   "Gilbert & Lynch, Brewer's Conjecture (availability)", facts::MinorityServes, facts::Invoked,
-                   facts::Returned, facts::Abandoned);
+                   "Gilbert & Lynch, Brewer's Conjecture (availability)", facts::MinorityServes);
 
 }  // namespace
 }  // namespace invariants::minority_serves

@@ -2,20 +2,21 @@
 // let a member forget a request now and then, although that client waits for its whole timeout.
 //
 // One request may be unlucky, and one slow sync delays all concurrent requests. So it takes several timeouts, one after
-// the other, while no fault begins or ends and no election begins. Reads and writes count apart.
+// the other, while no fault begins or ends and no election begins. Reads and writes count apart, and a timeout does not
+// count if a link of the member has lost a packet.
 //
 // A request that has waited for a new view is due once that view has the healthy members, unless a fault came between.
 #include <algorithm>
 #include <array>
 #include <chrono>
 #include <cstdint>
-#include <optional>
 #include <utility>
 #include <variant>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
+#include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 
@@ -27,7 +28,7 @@ struct NoHangingRequest {
   static constexpr std::string_view kNoOccasion = "no request was served";
   static constexpr std::uint32_t kTimeouts = 3;
   using Unsettling = std::variant<facts::EpochEntered, facts::LeaderFollowed, facts::SnapshotRestored>;
-  using OptionalFacts = core::JoinVariants<Unsettling, std::variant<facts::ViewInstalled>>;
+  using OptionalFacts = core::JoinVariants<facts::OfCallers, Unsettling, std::variant<facts::ViewInstalled>>;
 
   struct Request {
     core::NodeId target{};
@@ -47,7 +48,8 @@ struct NoHangingRequest {
   ByNode<facts::ViewInstalled> views;
   core::TrueTime installed{};  // the last view at any node
   Request suspect;
-  std::optional<core::NodeId> outwaited;  // the suspect's client, if it waited from before the last view
+  core::NodeId caller{};  // of the suspect
+  bool has_outwaited{};   // it waited from before the last view
   core::TrueTime alarm = kNever;
 
   Ruling On(core::NodeId /*nobody*/, const facts::AnswersPromised& f) {
@@ -76,28 +78,29 @@ struct NoHangingRequest {
   Ruling On(core::NodeId client, const facts::Abandoned& f) {
     const Request& request = requests[client];
     if (f.reason != facts::AbandonReason::kTimedOut) return Ruling::Noted();
-    if (request.sent < installed && installed + promise.within <= f.at) {
-      outwaited = client;
-      return Suspect(request, f.at);
-    }
-    Watch& watch = WatchOf(request);
-    const bool is_next = request.sent >= std::max(watch.served, watch.last_timeout) && watch.timeouts < kTimeouts;
-    if (!is_next) return Ruling::Noted();
-    watch.last_timeout = f.at;
-    watch.clients[watch.timeouts++] = client;
-    return watch.timeouts < kTimeouts ? Ruling::Noted() : Suspect(request, f.at);
+    has_outwaited = request.sent < installed && installed + promise.within <= f.at;
+    const Watch& watch = WatchOf(request);
+    if (!has_outwaited && request.sent < std::max(watch.served, watch.last_timeout)) return Ruling::Noted();
+    suspect = request;
+    caller = client;
+    alarm = f.at;
+    return Ruling::Noted();
   }
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& logs, core::TrueTime now) {
-    alarm = kNever;
-    if (const std::optional<core::NodeId> client = std::exchange(outwaited, std::nullopt))
-      return JudgeAfterView(*client, health, now);
-    const Watch watch = std::exchange(WatchOf(suspect), {});
+    if (std::exchange(alarm, kNever) == kNever) return Ruling::Noted();
+    if (has_outwaited) return JudgeAfterView(caller, health, now);
     const core::NodeId member = suspect.target;
+    if (health.lost_at(member, facts::kNobody) >= suspect.sent - promise.within) return Ruling::Noted();
+    Watch& open = WatchOf(suspect);
+    open.last_timeout = now;
+    open.clients[open.timeouts++] = caller;
+    if (open.timeouts < kTimeouts) return Ruling::Noted();
+    const Watch watch = std::exchange(open, {});
     const auto is_linked = [&](core::NodeId client) { return LinkedSince(health, client, member) <= watch.served; };
     const bool is_steady = std::max(health.since, unsettled) + kRecoveries * promise.recovery <= watch.served;
-    if (watch.timeouts < kTimeouts || !is_steady || std::ranges::count(health.healthy, member) == 0 ||
-        !logs.IsMember(member) || !std::ranges::all_of(watch.clients, is_linked))
+    if (!is_steady || std::ranges::count(health.healthy, member) == 0 || !logs.IsMember(member) ||
+        !std::ranges::all_of(watch.clients, is_linked))
       return Ruling::Noted();
     return Ruling::Broken(member, " let ", kTimeouts, suspect.writes ? " writes" : " reads", " time out within ",
                           InMilliseconds(watch.last_timeout - watch.served),
@@ -107,17 +110,12 @@ struct NoHangingRequest {
  private:
   static constexpr int kRecoveries = 2;  // for the other members to return, whose acknowledgements it may need
 
-  Ruling Suspect(const Request& request, core::TrueTime now) {
-    suspect = request;
-    alarm = now;
-    return Ruling::Noted();
-  }
   Ruling JudgeAfterView(core::NodeId client, const facts::Health& health, core::TrueTime now) {
     const core::NodeId member = suspect.target;
     const auto has_right_view = [&](core::NodeId node) {
       return std::ranges::is_permutation(views[node].members, health.healthy);
     };
-    if (health.since >= suspect.sent || LinkedSince(health, client, member) >= suspect.sent ||
+    if (QuietSince(health) >= suspect.sent || LinkedSince(health, client, member) >= suspect.sent ||
         std::ranges::count(health.healthy, member) == 0 || !std::ranges::all_of(health.healthy, has_right_view))
       return Ruling::Noted();
     return Ruling::Broken(member, " lets a request time out ", InMilliseconds(now - installed),
@@ -133,15 +131,16 @@ void TimeOut(Story& story, std::uint32_t times) {
     story(1, facts::Returned{});
     story(1, facts::Invoked{.request = {}, .at = at});
     story(1, facts::Abandoned{.request = {}, .at = at + std::chrono::seconds(1)});
+    story.At(std::chrono::seconds(i + 1));
+    story(0, AllHealthy(1));
   }
-  story(0, AllHealthy(1));
 }
 void Accepted(Story& story) { TimeOut(story, NoHangingRequest::kTimeouts - 1); }
 void Rejected(Story& story) { TimeOut(story, NoHangingRequest::kTimeouts); }
 REGISTER_INVARIANT("no-hanging-request", NoHangingRequest,
                    "a healthy member that has begun to serve does not keep letting requests time out",
                    "Huang et al., Gray Failure; Raft, §2 (fully functional with a majority), with a time bound",
-                   facts::AnswersPromised, facts::Invoked, facts::Returned, facts::Abandoned);
+                   facts::AnswersPromised);
 
 }  // namespace
 }  // namespace invariants::no_hanging_request

@@ -6,6 +6,7 @@
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
+#include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 
 namespace invariants::prompt_refusal {
@@ -14,6 +15,7 @@ namespace {
 struct PromptRefusal {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no request waited at a node that entered a new epoch";
+  using OptionalFacts = facts::OfCallers;
 
   struct Request {
     core::NodeId target{};
@@ -54,7 +56,7 @@ struct PromptRefusal {
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
     alarm = kNever;
-    if (suspect.due == kNever || LinkedSince(health, client, suspect.target) >= suspect.sent) return Ruling::Noted();
+    if (suspect.due == kNever || LosslessSince(health, client, suspect.target) >= suspect.sent) return Ruling::Noted();
     return Ruling::Broken(suspect.target, " lets a request time out ", InMilliseconds(now - suspect.due),
                           " after it entered a new epoch, although no fault affected that node or its client");
   }
@@ -82,7 +84,7 @@ void Rejected(Story& story) { EndAfterNewEpoch(story, facts::AbandonReason::kTim
 REGISTER_INVARIANT("prompt-refusal", PromptRefusal,
                    "a node that enters a new epoch answers its waiting clients, instead of letting them time out",
                    "Ongaro's thesis, §6.2 (a node that loses its leader must not delay clients indefinitely)",
-                   facts::RefusalsPromised, facts::Invoked, facts::Returned, facts::Abandoned, facts::EpochEntered);
+                   facts::RefusalsPromised, facts::EpochEntered);
 
 }  // namespace
 }  // namespace invariants::prompt_refusal

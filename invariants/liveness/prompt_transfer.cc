@@ -50,7 +50,8 @@ struct PromptTransfer {
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
     alarm = kNever;
     const std::optional<Transfer> transfer = std::exchange(pending, std::nullopt);
-    if (!transfer || LinkedSince(health, transfer->leader, transfer->successor) > transfer->told || ++late <= kExcused)
+    if (!transfer || LosslessSince(health, transfer->leader, transfer->successor) > transfer->told ||
+        ++late <= kExcused)
       return Ruling::Noted();
     return Ruling::Broken(transfer->successor, " has begun no election ", InMilliseconds(now - transfer->told),
                           " after ", transfer->leader,

@@ -8,6 +8,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/liveness/calm_view.h"
+#include "protocols/core/facts/export_facts.h"
 
 namespace invariants::served_share {
 namespace {
@@ -19,6 +20,7 @@ struct ServedShare {
   static constexpr std::uint32_t kPoorPeriods = 3;
   // Each client may try every node before it finds one that serves it. It then stays there.
   static constexpr std::uint64_t kAttemptsPerNode = 2;
+  using OptionalFacts = facts::OfCallers;
 
   struct Client {
     bool known{};
@@ -108,7 +110,7 @@ REGISTER_INVARIANT(
     "served-share", ServedShare,
     "between faults, a cluster with a steady leader on a timely network serves at least half of its requests",
     "Raft, §2 (fully functional as long as any majority can communicate)", facts::Calm, facts::CalmEnded,
-    facts::EpochEntered, facts::LeaderFollowed, facts::Invoked, facts::Returned, facts::Abandoned);
+    facts::EpochEntered, facts::LeaderFollowed);
 
 }  // namespace
 }  // namespace invariants::served_share

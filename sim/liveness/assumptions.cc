@@ -43,6 +43,12 @@ std::uint64_t DriftOfPlan(const Plan& plan) {
 core::Duration AllowedAnswer(const Plan& plan) { return plan.needs.answer.value_or(core::Duration::max()); }
 core::Duration UsualAnswer(const Plan& plan) { return AnswerOf(plan).typical + plan.clock.timer_slack.Longest(); }
 
+bool IsLight(const LinkPlan& link) {
+  constexpr std::uint32_t kAttemptsAtTwoPercent = 9;
+  const std::uint32_t attempts = AttemptsUnderLoss(link);
+  return attempts > 0 && attempts <= kAttemptsAtTwoPercent;
+}
+
 }  // namespace
 }  // namespace assumptions
 
@@ -50,7 +56,7 @@ bool MeetsAll(const Plan& plan, std::initializer_list<const Assumption*> assumpt
   return std::ranges::all_of(assumptions, [&](const Assumption* assumption) { return assumption->is_met(plan); });
 }
 
-constexpr Assumption kNotLeftOut{"not_left_out", "to be removed from expect.without", ""};
+constexpr Assumption kNotLeftOut{"not_left_out", "to be absent from expect.without, to which --explore adds", ""};
 
 constexpr Assumption kSteadyConfig{"steady_config", "a run without the fault change_parameter",
                                    "An operator may change the parameter on which a promise rests.",
@@ -63,10 +69,6 @@ constexpr Assumption kNoObstacle{"no_obstacle", "a cluster.config that allows pr
 constexpr Assumption kKnownRecoveryTimeout{"known_recovery_timeout", "a protocol that states its RecoveryTimeout",
                                            "The bounds are multiples of that timeout.",
                                            [](const Plan& plan) { return plan.patience > core::Duration{}; }};
-
-constexpr Assumption kAtMost64Members{"at_most_64_members", "at most 64 cluster.nodes",
-                                      "A look at the cluster takes cubic time in the worst case.",
-                                      [](const Plan& plan) { return plan.nodes <= 64; }};
 
 constexpr Assumption kNoTiers{"no_tiers", "a run without traces.tiers",
                               "Tiers send requests that carry no span, so the cluster is never known to be idle.",
@@ -91,17 +93,24 @@ constexpr Assumption kDriftWithinLease{
       return assumptions::DriftOfPlan(plan) <= plan.needs.drift.value_or(0) * kBillionthsPerMillionth;
     }};
 
-constexpr Assumption kLosslessMembers{"lossless_members", "links between members without cluster.network.loss",
-                                      "One lost heartbeat may rightly depose a leader, or exclude a member.",
-                                      [](const Plan& plan) { return !IsLossy(plan.peer); }};
+constexpr Assumption kLosslessMembers{
+    "lossless_members", "links between members without cluster.network.loss",
+    "Lost heartbeats may rightly depose a leader, and these rules count all elections and messages of a long time.",
+    [](const Plan& plan) { return !IsLossy(plan.peer); }};
 
 constexpr Assumption kBoundedLoss{"bounded_loss", "a cluster.network.loss that lets some exchanges through",
                                   "No bound exists if even a thousand attempts may all fail.",
                                   [](const Plan& plan) { return AttemptsUnderLoss(plan.peer) > 0; }};
 
-constexpr Assumption kNoBandwidth{"no_bandwidth", "links between members without cluster.network.bandwidth",
-                                  "With a bandwidth, the delay depends on the load.",
-                                  [](const Plan& plan) { return plan.peer.bandwidth == 0; }};
+constexpr Assumption kLightLoss{
+    "light_loss", "a cluster.network.loss of at most 2 %",
+    "A lost packet excuses the nodes at its ends, so with more loss nearly every failure would be excused.",
+    [](const Plan& plan) { return assumptions::IsLight(plan.peer); }};
+
+constexpr Assumption kShortQueues{
+    "short_queues", "a cluster.network.bandwidth so far above the load that no packet waits long",
+    "A queue delays packets without a bound. The bounds allow for a tenth of the time in which a member must answer.",
+    [](const Plan& /*plan*/) { return true; }};
 
 constexpr Assumption kOnceInOrder{
     "once_in_order", "links that deliver each packet once and in order, as with cluster.network.fifo",
@@ -110,14 +119,14 @@ constexpr Assumption kOnceInOrder{
       const bool is_constant = link.latency.shape == Latency::Shape::kConstant && link.jitter == core::Duration{} &&
                                plan.region_links.empty();
       return (link.fifo || is_constant) && link.reorder == Ratio{} && link.duplicate == Ratio{} &&
-             plan.client.duplicate == Ratio{};
+             CallersLink(plan).duplicate == Ratio{};
     }};
 
 constexpr Assumption kLongestAnswerInTime{
     "longest_answer_in_time", "timeouts in cluster.config that allow for the longest round trip and its two syncs",
     "One late heartbeat may rightly depose a leader.", [](const Plan& plan) {
       const core::Duration allowed = plan.answer_within.value_or(assumptions::AllowedAnswer(plan));
-      return AnswerOf(plan).longest + plan.clock.timer_slack.Longest() <= allowed;
+      return QueuedAnswerOf(plan) + plan.clock.timer_slack.Longest() <= allowed;
     }};
 
 constexpr Assumption kUsualAnswerInTime{
@@ -153,32 +162,44 @@ constexpr Assumption kNoOrders{"no_orders", "clients without workload.changes an
                                  return !plan.elects || (mix.changes == Ratio{} && mix.transfers == Ratio{});
                                }};
 
-constexpr Assumption kLosslessCallers{"lossless_callers", "links to the callers without loss",
-                                      "A lost request fails through no fault of its node.",
-                                      [](const Plan& plan) { return !IsLossy(plan.client); }};
+constexpr Assumption kCallers{"callers", "workload.clients or traces",
+                              "An idle cluster has no load to be steady under.",
+                              [](const Plan& plan) { return CallersOf(plan) > 0; }, Assumption::Of::kKindOfRun};
 
-constexpr Assumption kNoCallersBandwidth{"no_callers_bandwidth", "links to the callers without a bandwidth",
-                                         "With a bandwidth, the delay depends on the load.",
-                                         [](const Plan& plan) { return plan.client.bandwidth == 0; }};
+constexpr Assumption kDirectCallers{
+    "direct_callers", "callers that ask the cluster, and not traces.tiers",
+    "A tier's collector has many exports in flight at one node, so one slow sync fails them all.",
+    [](const Plan& plan) { return plan.tiers.empty(); }};
+
+constexpr Assumption kLightLossOfCallers{
+    "light_loss_of_callers", "a loss of at most 2 % on the links of the callers",
+    "A lost packet excuses a failed request, so with more loss nearly every failure would be excused.",
+    [](const Plan& plan) { return assumptions::IsLight(CallersLink(plan)); }};
+
+constexpr Assumption kShortQueuesOfCallers{
+    "short_queues_of_callers", "links of the callers with so much bandwidth that no packet waits long",
+    "A request that waits for its link may time out through no fault of its node.",
+    [](const Plan& /*plan*/) { return true; }};
 
 constexpr Assumption kRoomForCallers{
     "room_for_callers", "no more callers than cluster.config has sessions and room for",
     "Further callers wait, or evict the sessions of others.", [](const Plan& plan) {
-      return plan.workload.clients <= std::min<std::uint64_t>(plan.needs.room, plan.needs.clients.value_or(UINT32_MAX));
+      return CallersOf(plan) <= std::min<std::uint64_t>(plan.needs.room, plan.needs.clients.value_or(UINT32_MAX));
     }};
 
 constexpr Assumption kPatientCallers{
     "patient_callers", "callers whose timeout allows for three whole requests",
     "A request may wait for the round before its own, and be resent after it was overtaken.",
-    [](const Plan& plan) { return plan.workload.timeout >= 3 * RequestOf(plan).longest + plan.needs.request; }};
+    [](const Plan& plan) { return CallersTimeout(plan) >= 3 * QueuedRequestOf(plan) + plan.needs.request; }};
 
 constexpr Assumption kAnswerBeforeTimeout{
-    "answer_before_timeout", "callers whose timeout allows for three whole requests and two heartbeats",
+    "answer_before_timeout",
+    "callers whose timeout allows for three whole requests, and for heartbeats that repair a loss",
     "A message that is overtaken may have to wait for a heartbeat, on the way to the leader and back.",
-    [](const Plan& plan) { return plan.workload.timeout >= AnswerWithin(plan); }};
+    [](const Plan& plan) { return CallersTimeout(plan) >= AnswerWithin(plan); }};
 
-constexpr Assumption kCallersMoveOn{"callers_move_on", "clients without workload.sticky",
-                                    "A client that stays with a removed or lagging member rightly keeps failing.",
-                                    [](const Plan& plan) { return !plan.workload.sticky; }};
+constexpr Assumption kCallersMoveOn{"callers_move_on", "callers without workload.sticky or traces.exporter.regional",
+                                    "A caller that stays with a removed or lagging member rightly keeps failing.",
+                                    [](const Plan& plan) { return !plan.workload.sticky && !plan.regional_exports; }};
 
 }  // namespace sim

@@ -4,6 +4,9 @@
 // manual all read that list, so a run that breaks one can say which. For example, a loss of 1 % breaks
 // kLosslessMembers, and the report then says that stable-leader needs links without loss.
 //
+// Whether a bandwidth is far above the load shows only in the run. So a plan meets kShortQueues provisionally, and the
+// run loses those guarantees at the first packet that waits too long (Plan::provisional).
+//
 // Several conditions say that a timeout suits the links. They differ in what one late answer does:
 //
 //   condition                 compares                                  because
@@ -54,7 +57,6 @@ extern const Assumption kNotLeftOut;
 extern const Assumption kSteadyConfig;
 extern const Assumption kNoObstacle;
 extern const Assumption kKnownRecoveryTimeout;
-extern const Assumption kAtMost64Members;
 extern const Assumption kNoTiers;
 extern const Assumption kSyncedDisks;
 extern const Assumption kProtectedDisks;
@@ -64,7 +66,8 @@ extern const Assumption kDriftWithinLease;
 // --- the links between members ---
 extern const Assumption kLosslessMembers;
 extern const Assumption kBoundedLoss;
-extern const Assumption kNoBandwidth;
+extern const Assumption kLightLoss;
+extern const Assumption kShortQueues;
 extern const Assumption kOnceInOrder;
 extern const Assumption kLongestAnswerInTime;
 extern const Assumption kUsualAnswerInTime;
@@ -75,8 +78,10 @@ extern const Assumption kSyncWithinSilence;
 extern const Assumption kClients;
 extern const Assumption kNoCollectors;
 extern const Assumption kNoOrders;
-extern const Assumption kLosslessCallers;
-extern const Assumption kNoCallersBandwidth;
+extern const Assumption kCallers;
+extern const Assumption kDirectCallers;
+extern const Assumption kLightLossOfCallers;
+extern const Assumption kShortQueuesOfCallers;
 extern const Assumption kRoomForCallers;
 extern const Assumption kPatientCallers;
 extern const Assumption kAnswerBeforeTimeout;

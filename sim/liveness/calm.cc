@@ -6,6 +6,7 @@
 
 #include "sim/fault.h"
 #include "sim/liveness/assumptions.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/timeliness.h"
 
 namespace sim {
@@ -21,15 +22,15 @@ bool MayHaveQueuesLeft(const Physics& physics) {
   return std::ranges::any_of(kLeaving, [&](std::size_t kind) { return physics.effects[kind] > 0; });
 }
 
-bool CanBeCalm(const Plan& plan) { return MeetsAll(plan, {&kClients, &kNoOrders, &kNoObstacle}) && IsTimely(plan); }
+bool CanBeCalm(const Plan& plan) { return MeetsAll(plan, {&kCallers, &kNoOrders, &kNoObstacle}) && IsTimely(plan); }
 
 std::optional<facts::Calm> CalmAfter(core::TrueTime aftermath, const Plan& plan, const Physics& physics) {
   if (!CanBeCalm(plan) || MayHaveQueuesLeft(physics)) return std::nullopt;
   for (std::uint32_t node = 0; node < physics.members; ++node) {
     if (!physics.Intact(node)) return std::nullopt;
   }
-  const bool has_patient_callers =
-      MeetsAll(plan, {&kCallersMoveOn, &kLosslessCallers, &kNoCallersBandwidth, &kRoomForCallers, &kPatientCallers});
+  const bool has_patient_callers = !IsLossy(CallersLink(plan)) && CallersLink(plan).bandwidth == 0 &&
+                                   MeetsAll(plan, {&kCallersMoveOn, &kRoomForCallers, &kPatientCallers});
   return facts::Calm{std::max(physics.now, aftermath) + plan.patience, plan.patience, physics.members,
                      has_patient_callers};
 }

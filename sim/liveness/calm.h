@@ -11,7 +11,7 @@
 
 namespace sim {
 
-// Whether clients load a timely cluster, and give it no orders.
+// Whether callers load a timely cluster, and give it no orders.
 bool CanBeCalm(const Plan& plan);
 
 // Whether a fault has had effects whose duration depends on the load.

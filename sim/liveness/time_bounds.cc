@@ -44,7 +44,9 @@ Duration SendingTime(const LinkPlan& link, std::uint64_t items) {
 }
 
 bool HasClients(const Plan& plan) { return plan.workload.clients > 0; }
-const LinkPlan& CallersLink(const Plan& plan) { return HasClients(plan) ? plan.client : plan.exporter; }
+Duration WaitAt(const LinkPlan& link, const Plan& plan) {
+  return link.bandwidth == 0 ? Duration{} : LongestShortWait(plan);
+}
 
 // Until a caller without an answer tries the next node.
 Duration AskAgain(const Plan& plan) {
@@ -100,7 +102,7 @@ Duration CatchUp(const Plan& plan, LoadSoFar load) {
 }
 
 // A step of a protocol: a timer fires late, and a member answers.
-Duration Step(const Plan& plan) { return AnswerOf(plan).longest + plan.clock.timer_slack.Longest(); }
+Duration Step(const Plan& plan) { return QueuedAnswerOf(plan) + plan.clock.timer_slack.Longest(); }
 
 // The round trips in which a member fetches the whole state, and shows no progress.
 std::uint64_t ChunksOfState(const Plan& plan) {
@@ -108,8 +110,12 @@ std::uint64_t ChunksOfState(const Plan& plan) {
   return plan.needs.chunk == 0 ? 0 : pieces / plan.needs.chunk + 1;
 }
 // With siblings, each member may have written a version of each key. A lost chunk waits for a heartbeat.
-Duration FetchingState(const Plan& plan) {
-  return Times(plan.nodes * ChunksOfState(plan), Step(plan) + (IsLossy(plan.peer) ? plan.needs.heartbeat : Duration{}));
+Duration FetchingChunk(const Plan& plan) {
+  return Step(plan) + (IsLossy(plan.peer) ? plan.needs.heartbeat : Duration{});
+}
+Duration FetchingState(const Plan& plan) { return Times(plan.nodes * ChunksOfState(plan), FetchingChunk(plan)); }
+Duration PerSpan(Duration per_chunk, const Plan& plan) {
+  return plan.needs.chunk == 0 ? Duration{} : per_chunk / plan.needs.chunk + Duration{1};
 }
 
 // How long timers of this total length may take in true time, if none is shorter than the protocol's bound on answers.
@@ -149,6 +155,14 @@ Delay RequestOf(const Plan& plan) {
 bool IsLossy(const LinkPlan& link) {
   const bool overflows = link.queue != 0 && link.overflow != Overflow::kBackpressure;
   return link.loss != Ratio{} || link.loss_burst != LossBurst{} || link.corrupt != Ratio{} || overflows;
+}
+
+const LinkPlan& CallersLink(const Plan& plan) { return HasClients(plan) ? plan.client : plan.exporter; }
+std::uint32_t CallersOf(const Plan& plan) {
+  return HasClients(plan) ? plan.workload.clients : plan.exports.applications;
+}
+Duration CallersTimeout(const Plan& plan) {
+  return plan.exports.applications > 0 ? plan.exports.timeout : plan.workload.timeout;
 }
 
 Duration SettleNeeded(const Plan& plan) { return std::max(Serving(plan) + plan.exports.pipeline, Convergence(plan)); }
@@ -223,6 +237,17 @@ Duration ServeWithin(const Plan& plan, LoadSoFar load) {
          std::max(Times(plan.nodes, AskAgain(plan)), Attempts(plan)) + CatchUp(plan, load);
 }
 
+Duration LongestShortWait(const Plan& plan) {
+  constexpr std::chrono::milliseconds kWithoutTimeout{100};
+  return plan.needs.answer.value_or(kWithoutTimeout) / 10;
+}
+
+Duration QueuedAnswerOf(const Plan& plan) { return AnswerOf(plan).longest + 2 * WaitAt(plan.peer, plan); }
+
+Duration QueuedRequestOf(const Plan& plan) {
+  return RequestOf(plan).longest + 2 * WaitAt(CallersLink(plan), plan) + 4 * WaitAt(plan.peer, plan);
+}
+
 // An exchange has four packets. Once a burst has begun, only its end lets an exchange succeed.
 std::uint32_t AttemptsUnderLoss(const LinkPlan& link) {
   constexpr std::uint32_t kMostAttempts = 1000;
@@ -242,6 +267,13 @@ std::uint32_t AttemptsUnderLoss(const LinkPlan& link) {
   return 0;
 }
 
+std::uint32_t AttemptsOfRequest(const Plan& plan) {
+  return std::max(AttemptsUnderLoss(plan.peer), AttemptsUnderLoss(CallersLink(plan)));
+}
+
+// A member may have to start again with another donor.
+Duration FetchingSpan(const Plan& plan) { return PerSpan(Times(plan.nodes, FetchingChunk(plan)), plan); }
+
 // A member must find its leader, and the end of their common log. It may then get a snapshot that was already on its
 // way, one that the log has outrun meanwhile, and a third. A batch that overtakes another costs two more round trips,
 // and a lost one costs a timeout.
@@ -251,7 +283,12 @@ facts::CatchUpPromised CatchUpBounds(const Plan& plan) {
   const Duration round = 3 * Step(plan) + (IsLossy(plan.peer) ? plan.patience : Duration{});
   const std::uint64_t chunks = std::max<std::uint64_t>(ChunksOfState(plan), 1);
   const Duration join = Times(AttemptsUnderLoss(plan.peer), plan.patience + Times(kRoundsToJoin, round));
-  return {plan.patience, join, round, plan.needs.catch_up_batch, Times(kSnapshots * chunks, round)};
+  return {plan.patience,
+          join,
+          round,
+          plan.needs.catch_up_batch,
+          Times(kSnapshots * chunks, round),
+          PerSpan(Times(kSnapshots, round), plan)};
 }
 
 facts::DetectionPromised DetectionBounds(const Plan& plan) {
@@ -268,12 +305,14 @@ Duration ExchangeWithin(const Plan& plan) {
 Duration DeliveryWithin(const Plan& plan) {
   Duration far{};
   for (const FarLink& link : plan.far_links) far = std::max(far, link.delay);
-  return 2 * (DelayOf(plan.client, plan).longest + far + 2 * plan.disk.sync_latency.Longest());
+  return 2 * (DelayOf(CallersLink(plan), plan).longest + WaitAt(CallersLink(plan), plan) + far +
+              2 * plan.disk.sync_latency.Longest());
 }
 
-// A message that is overtaken may have to wait for a heartbeat, on the way to the leader and back.
+// A message that is overtaken or lost may have to wait for a heartbeat, on the way to the leader and back.
 Duration AnswerWithin(const Plan& plan) {
-  return Times(3, RequestOf(plan).longest + plan.clock.timer_slack.Longest()) + 2 * plan.needs.heartbeat +
+  return Times(3, QueuedRequestOf(plan) + plan.clock.timer_slack.Longest()) +
+         Times(std::uint64_t{2} * std::max(AttemptsUnderLoss(plan.peer), 1U), plan.needs.heartbeat) +
          plan.needs.request;
 }
 

@@ -31,6 +31,11 @@ Delay RequestOf(const Plan& plan);
 // Whether the link drops packets without any fault.
 bool IsLossy(const LinkPlan& link);
 
+// The callers are the clients, or else the applications that export spans.
+const LinkPlan& CallersLink(const Plan& plan);
+std::uint32_t CallersOf(const Plan& plan);
+core::Duration CallersTimeout(const Plan& plan);
+
 // The work that a lagging node may have to catch up on.
 struct LoadSoFar {
   std::uint64_t requests = 0;
@@ -61,9 +66,19 @@ core::Duration ServeWithin(const Plan& plan, LoadSoFar load);
 
 // --- for members that no fault affects, also during the storm ---
 
+// How long a packet may wait for a link with a bandwidth, and be sent, before it breaks kShortQueues (assumptions.h).
+core::Duration LongestShortWait(const Plan& plan);
+// The longest answer and the longest request, with that wait at each such link.
+core::Duration QueuedAnswerOf(const Plan& plan);
+core::Duration QueuedRequestOf(const Plan& plan);
+
 // So many exchanges in a row all fail on this link less than once in a billion tries. 1: it loses nothing. 0: there is
 // no such number. For example, a loss of 1 % takes 7 attempts, and one of 10 % takes 20.
 std::uint32_t AttemptsUnderLoss(const LinkPlan& link);
+// The same for a request, on the worse of its links.
+std::uint32_t AttemptsOfRequest(const Plan& plan);
+// How much longer a member may need to fetch the whole state, for each span in it.
+core::Duration FetchingSpan(const Plan& plan);
 // The bounds of member-catches-up.
 facts::CatchUpPromised CatchUpBounds(const Plan& plan);
 // The bounds of swim-detection-time.

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "protocols/core/check.h"
+#include "sim/liveness/time_bounds.h"
 #include "sim/programs/plan.h"
 
 namespace sim {
@@ -171,7 +172,8 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       calls_(nodes - members),
       far_links_(plan.far_links),
       probes_tail_(plan.model_edition > kFirstModelEdition),
-      kept_links_(plan.kept_links) {
+      kept_links_(plan.kept_links),
+      longest_short_wait_(LongestShortWait(plan)) {
   if (plan.programs) {
     resets_.resize(nodes);
     if (plan.programs->machines.size() > members) first_client_ = programs::FirstClientOf(plan);
@@ -226,6 +228,16 @@ core::Duration Network::LongestLatencyOf(std::uint32_t from, std::uint32_t to) c
   return PlanOf(from, to).latency.Longest() + PlanOf(from, to).base_latency.max + far + FarDelay(from, to);
 }
 
+std::uint64_t Network::SentByMembers() const {
+  std::uint64_t sent = 0;
+  for (std::uint32_t from = 0; from < members_; ++from) {
+    if (endpoints_ > kMostCountedByLink) sent += packets_[from];
+    for (std::uint32_t to = 0; endpoints_ <= kMostCountedByLink && to < members_; ++to)
+      sent += packets_[LinkIndex(from, to)];
+  }
+  return sent;
+}
+
 // Exporters with the same receivers share their link, so the slowest of them counts.
 core::Duration Network::FarDelay(std::uint32_t from, std::uint32_t to) const {
   core::Duration delay{};
@@ -265,9 +277,14 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
     ++effects[damage_[LinkIndex(from, to)].cut_by];
     return;
   }
-  if (plan.bandwidth > 0 && !Enqueue(plan, from, to, now, size, chooser, fate)) {
-    ++counts_.overflowed;
-    return;
+  if (plan.bandwidth > 0) {
+    const bool has_room = Enqueue(plan, from, to, now, size, chooser, fate);
+    if (!has_room || fate.queued > longest_short_wait_)
+      has_new_long_wait_ |= !std::exchange(had_long_wait_[static_cast<std::size_t>(ClassOf(from, to))], true);
+    if (!has_room) {
+      ++counts_.overflowed;
+      return;
+    }
   }
   if (burst || Loses(plan, from, to, fate.number, chooser)) {
     ++counts_.lost;

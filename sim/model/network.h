@@ -14,6 +14,7 @@
 #include <string>
 #include <string_view>
 #include <type_traits>
+#include <utility>
 #include <vector>
 
 #include "protocols/core/chooser.h"
@@ -300,6 +301,12 @@ class Network {
     if (core::Usually(outer < members_)) return LinkClass::kPeer;
     return outer < first_client_ ? LinkClass::kExport : LinkClass::kClient;
   }
+  // Whether a packet has found the queue of such a link full, or has needed longer than LongestShortWait to leave it.
+  [[nodiscard]] bool HadLongWait(LinkClass link) const { return had_long_wait_[static_cast<std::size_t>(link)]; }
+  // Whether that has become true for some class since the last call.
+  bool TakeNewLongWait() { return core::Rarely(has_new_long_wait_) && std::exchange(has_new_long_wait_, false); }
+  // The packets so far. In a large network, those to other endpoints count too.
+  [[nodiscard]] std::uint64_t SentByMembers() const;
   const MessageCounts& counts() const { return counts_; }
   MessageCounts& counts() { return counts_; }
   // For programs: the peers whose connections with this node a fault has reset. The node's machine empties the list.
@@ -447,6 +454,9 @@ class Network {
   bool probes_tail_ = true;  // false in the first edition of the model
   std::vector<KeptLink> kept_links_;
   core::Map<std::array<std::uint32_t, 2>, Silence> silences_;  // by sender and receiver
+  core::Duration longest_short_wait_{};
+  std::array<bool, 3> had_long_wait_{};  // by class
+  bool has_new_long_wait_ = false;
 };
 
 }  // namespace sim

@@ -7,6 +7,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "sim/liveness/time_bounds.h"
 
 namespace tools {
 namespace exclusions {
@@ -93,7 +94,9 @@ std::vector<sim::Exclusion> ExclusionsOf(const sim::Plan& plan, const KindOfRun&
     exclude.Unless<facts::LossesAllowed>(plan.max_dropped.has_value(), exclusions::kLimitOnLosses);
     exclude.Unless<facts::SkewAllowed>(plan.max_clock_skew.has_value(), exclusions::kLimitOnSkew);
   }
-  if (plan.programs) {  // they state no guarantees
+  if (plan.programs) {
+    exclude.Unless<facts::Timely>(false, exclusions::kStated);
+    exclude.Unless<facts::Calm>(false, exclusions::kStated);
     exclude.Unless<facts::ProbeSent>(sim::kClients.is_met(plan), sim::kClients);
     return exclude.Take();
   }
@@ -103,6 +106,19 @@ std::vector<sim::Exclusion> ExclusionsOf(const sim::Plan& plan, const KindOfRun&
   }
   if (kind.traffic != nullptr) exclusions::ExcludeUnusedComponents(*kind.traffic, exclude);
   return exclude.Take();
+}
+
+std::vector<sim::Exclusion> ProvisionalExclusionsOf(const sim::Plan& plan) {
+  std::vector<sim::Exclusion> provisional;
+  for (const Guarantee& guarantee : Guarantees()) {
+    for (const sim::Assumption* assumption : guarantee.assumes) {
+      const bool may_break = (assumption == &sim::kShortQueues && plan.peer.bandwidth != 0) ||
+                             (assumption == &sim::kShortQueuesOfCallers && sim::CallersLink(plan).bandwidth != 0);
+      if (may_break && std::ranges::count(plan.exclusions, guarantee.fact, &sim::Exclusion::fact) == 0)
+        provisional.push_back({guarantee.fact, assumption});
+    }
+  }
+  return provisional;
 }
 
 std::vector<invariants::FactTag> SilentFacts(std::span<const sim::Exclusion> exclusions) {

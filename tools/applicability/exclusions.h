@@ -26,6 +26,9 @@ struct KindOfRun {
 // A fact is listed once for each assumption that the run breaks.
 std::vector<sim::Exclusion> ExclusionsOf(const sim::Plan& plan, const KindOfRun& kind);
 
+// Those that take effect if the run breaks an assumption that only a run can check. `plan.exclusions` must be set.
+std::vector<sim::Exclusion> ProvisionalExclusionsOf(const sim::Plan& plan);
+
 // The facts of the exclusions, each once, as a Panel takes them.
 std::vector<invariants::FactTag> SilentFacts(std::span<const sim::Exclusion> exclusions);
 

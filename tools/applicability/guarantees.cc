@@ -27,14 +27,15 @@ List All(std::initializer_list<List> lists) {
 
 std::vector<Guarantee> Table() {
   using namespace sim;  // NOLINT(google-build-using-namespace): the table is a list of that namespace's assumptions
-  const List steady{&kNoCollectors, &kSteadyConfig, &kNoObstacle};
-  const List paced = All({steady, {&kAtMost64Members, &kKnownRecoveryTimeout, &kSyncedDisks}});
-  const List in_time{&kSmallDrift, &kNoBandwidth, &kUsualAnswerInTime};
-  const List timely{&kNoTiers, &kSteadyConfig, &kSmallDrift, &kLosslessMembers, &kNoBandwidth, &kLongestAnswerInTime};
-  const List plain_callers{&kLosslessCallers, &kNoCallersBandwidth};
+  const List steady{&kSteadyConfig, &kNoObstacle};
+  const List paced = All({steady, {&kKnownRecoveryTimeout, &kSyncedDisks}});
+  const List in_time{&kSmallDrift, &kShortQueues, &kUsualAnswerInTime};
+  const List always_in_time{&kSmallDrift, &kShortQueues, &kLongestAnswerInTime};
+  const List timely = All({{&kNoTiers, &kSteadyConfig, &kLosslessMembers}, always_in_time});
+  const List plain_callers{&kDirectCallers, &kLightLossOfCallers, &kShortQueuesOfCallers};
   const List patient_callers = All({plain_callers, {&kRoomForCallers, &kPatientCallers}});
   const List served_by_all =
-      All({steady, {&kSyncedDisks, &kLosslessMembers}, in_time, patient_callers, {&kCallersMoveOn, &kNoOrders}});
+      All({steady, {&kSyncedDisks, &kLightLoss}, in_time, patient_callers, {&kCallersMoveOn, &kNoOrders}});
   const List recovering = All({paced, in_time, {&kBoundedLoss, &kSyncWithinSilence}});
   const List kept_data{&kSyncedDisks, &kProtectedDisks};
   const auto is_prompt = [](const Plan& plan) { return plan.needs.is_prompt; };
@@ -54,7 +55,7 @@ std::vector<Guarantee> Table() {
        .bounds = [](const Plan& /*plan*/) -> Bounds { return facts::MinorityServes{}; }},
       {.fact = TagOf<facts::MinorityStops>(),
        .is_stated = [](const Plan& plan) { return plan.needs.minority_stops; },
-       .assumes = All({steady, {&kKnownRecoveryTimeout, &kSyncedDisks, &kLosslessMembers}, in_time}),
+       .assumes = All({steady, {&kKnownRecoveryTimeout, &kSyncedDisks, &kLightLoss}, in_time}),
        .bounds = [](const Plan& plan) -> Bounds { return facts::MinorityStops{plan.patience}; }},
       {.fact = TagOf<facts::RefusalsPromised>(),
        .is_stated = is_prompt,
@@ -63,7 +64,9 @@ std::vector<Guarantee> Table() {
       {.fact = TagOf<facts::EveryMemberServes>(),
        .is_stated = [](const Plan& plan) { return plan.needs.every_member_serves; },
        .assumes = served_by_all,
-       .bounds = [](const Plan& plan) -> Bounds { return facts::EveryMemberServes{plan.patience}; }},
+       .bounds = [](const Plan& plan) -> Bounds {
+         return facts::EveryMemberServes{plan.patience, AttemptsOfRequest(plan)};
+       }},
       {.fact = TagOf<facts::AnswersPromised>(),
        .is_stated = [](const Plan& plan) { return plan.needs.every_member_serves && plan.needs.is_prompt; },
        .assumes = All({served_by_all, {&kAnswerBeforeTimeout}}),
@@ -72,11 +75,11 @@ std::vector<Guarantee> Table() {
        }},
       {.fact = TagOf<facts::CatchUpPromised>(),
        .is_stated = [](const Plan& plan) { return plan.needs.catch_up_batch > 0; },
-       .assumes = All({paced, {&kBoundedLoss, &kSmallDrift, &kNoBandwidth, &kUsualAnswerWithinTwice}}),
+       .assumes = All({paced, {&kBoundedLoss, &kSmallDrift, &kShortQueues, &kUsualAnswerWithinTwice}}),
        .bounds = [](const Plan& plan) -> Bounds { return CatchUpBounds(plan); }},
       {.fact = TagOf<facts::LeaderKept>(),
        .is_stated = [](const Plan& plan) { return plan.needs.resists_disruption && kIsStable(plan); },
-       .assumes = All({paced, timely}),
+       .assumes = All({paced, always_in_time, {&kLightLoss}}),
        .bounds = [](const Plan& plan) -> Bounds { return facts::LeaderKept{plan.patience}; }},
       {.fact = TagOf<facts::MessageBudget>(),
        .is_stated =
@@ -91,7 +94,7 @@ std::vector<Guarantee> Table() {
        .is_stated = [](const Plan& plan) { return plan.needs.exchanges_updates; },
        .assumes = All({paced, in_time, {&kBoundedLoss}}),
        .bounds = [](const Plan& plan) -> Bounds {
-         return facts::SpreadPromised{plan.patience, ExchangeWithin(plan)};
+         return facts::SpreadPromised{plan.patience, ExchangeWithin(plan), FetchingSpan(plan)};
        }},
       {.fact = TagOf<facts::DetectionPromised>(),
        .is_stated = [](const Plan& plan) { return plan.needs.probe > core::Duration{}; },
@@ -101,18 +104,18 @@ std::vector<Guarantee> Table() {
        .is_stated = is_prompt,
        .assumes = recovering,
        .bounds = [](const Plan& plan) -> Bounds {
-         return facts::RecoveryPromised{plan.patience, FinishWithin(plan)};
+         return facts::RecoveryPromised{plan.patience, FinishWithin(plan), FetchingSpan(plan)};
        }},
       {.fact = TagOf<facts::PromptnessPromised>(),
        .is_stated = is_prompt,
-       .assumes = All({recovering, {&kLosslessMembers}}),
+       .assumes = All({recovering, {&kLightLoss}}),
        .bounds = [](const Plan& plan) -> Bounds {
-         return facts::PromptnessPromised{plan.patience, AnswerOf(plan).longest};
+         return facts::PromptnessPromised{plan.patience, QueuedAnswerOf(plan)};
        }},
       {.fact = TagOf<facts::Timely>(), .is_stated = kIsStable, .assumes = timely},
       {.fact = TagOf<facts::Calm>(),
        .is_stated = kIsStable,
-       .assumes = All({steady, kept_data, timely, {&kClients, &kNoOrders}})},
+       .assumes = All({steady, kept_data, timely, {&kCallers, &kNoOrders}})},
       {.fact = TagOf<facts::LeasesHold>(),
        .is_stated = [](const Plan& plan) { return plan.needs.drift.has_value(); },
        .assumes = All({kept_data, {&kDriftWithinLease, &kSteadyConfig}})},

@@ -45,6 +45,8 @@ sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic) {
   const collector::ExporterConfig& exporter = traffic.exporter;
   const collector::GeneratedConfig& generated = traffic.generated;
   sim::ExportTimes times{exporter.schedule_delay, exporter.timeout + exporter.initial_backoff};
+  times.timeout =
+      exporter.deadline > core::Duration{} ? std::min(exporter.timeout, exporter.deadline) : exporter.timeout;
   if (generated.services > 0) times.pipeline = generated.work.max * (generated.depth + 1);
   if (generated.slow > 0) times.pipeline += generated.slow_work.max * generated.depth;
   if (generated.slow_traces > 0) times.pipeline += generated.slow_work.max;
@@ -130,6 +132,11 @@ std::vector<const FactType*> AddressesOf(std::span<const FactType> types) {
   return addresses;
 }
 
+void Exclude(const KindOfRun& kind, sim::Plan& plan) {
+  plan.exclusions = ExclusionsOf(plan, kind);
+  plan.provisional = ProvisionalExclusionsOf(plan);
+}
+
 // No invariant applies to a run in which these are silent.
 std::vector<invariants::FactTag> FactOfEachInvariant() {
   std::vector<invariants::FactTag> facts;
@@ -204,9 +211,10 @@ absl::StatusOr<sim::Report> PlayJudged(const Job& job, const WorldOfClients& wor
 
 }  // namespace
 
-void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel) {
+void SupplyPromises(const PreparedRun& run, invariants::internal::Seats& panel) {
+  const std::size_t first = run.supplied.size() - std::variant_size_v<Bounds>;
   for (const Bounds& bounds : BoundsOf(*run.plan))
-    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, bounds.index(), &fact); }, bounds);
+    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, first + bounds.index(), &fact); }, bounds);
 }
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
@@ -222,7 +230,7 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   plan->settle_needed = sim::SettleNeeded(*plan);
   std::vector<invariants::FactTag> unstated = invariants::NotPromised(cluster.promise);
   unstated.insert(unstated.end(), cluster.silent.begin(), cluster.silent.end());
-  plan->exclusions = ExclusionsOf(*plan, {.unstated = unstated, .has_model = world.takes_calls});
+  Exclude({.unstated = unstated, .has_model = world.takes_calls}, *plan);
   ClientsRun run{{plan,
                   {plan->nodes, plan->nodes},
                   OptionsOf(job),
@@ -257,7 +265,8 @@ void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const 
 
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
   if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
-  const auto plan = PlanOf(job, world.config.cluster(*job.plan), world.config.patience(*job.plan));
+  const Cluster cluster = world.config.cluster(*job.plan);
+  const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
   if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->exports = ExportTimesOf(*job.traffic);
@@ -269,8 +278,12 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   const auto assignment = std::make_shared<collector::Assignment>(collector::Assign(*job.traffic));
   const sim::Shape shape{plan->nodes, plan->nodes + job.traffic->tiers.nodes + assignment->applications()};
   sim::SpanCounts spans;
-  plan->exclusions = ExclusionsOf(*plan, {.traffic = job.traffic.get()});
-  CollectorsRun run{{plan, shape, OptionsOf(job), SilentFacts(plan->exclusions)}, job.traffic, assignment, &spans};
+  plan->exports.applications = assignment->applications();
+  Exclude({.traffic = job.traffic.get(), .unstated = cluster.silent}, *plan);
+  CollectorsRun run{{plan, shape, OptionsOf(job), SilentFacts(plan->exclusions), core::internal::kTagsOf<Bounds>},
+                    job.traffic,
+                    assignment,
+                    &spans};
   std::optional<sim::SpanCounts> spans_after_loss;
   run.spans_after_loss = &spans_after_loss;
   std::optional<TierTally> tiers;
@@ -281,7 +294,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   }
   if (!job.extras.has_invariants) {
     run.silent = FactOfEachInvariant();
-    plan->exclusions.clear();
+    plan->exclusions = plan->provisional = {};
   }
   TransactionTally transactions;
   TallyObserver counting({&transactions});
@@ -290,7 +303,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   std::optional<witness::Witness> witness;
   if (job.extras.has_witness) {
     run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
-    run.supplied = witness::Witness::Facts();
+    run.supplied = core::internal::kTagsOf<core::JoinVariants<witness::Supplied, Bounds>>;
   }
   SpanTimer timer(*plan, TimedBackendOf(*job.traffic, *plan), job.extras.service_observer);
   run.timer = &timer;

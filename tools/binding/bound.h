@@ -55,14 +55,14 @@ struct PreparedRun {
   std::vector<invariants::FactTag> silent;          // facts that cannot be announced in it
   std::span<const invariants::FactTag> supplied{};  // see invariants::Panel
 };
+// Gives the panel the bounds of the run's guarantees. Their facts are the last of `run.supplied`.
+void SupplyPromises(const PreparedRun& run, invariants::internal::Seats& panel);
 
 struct ClientsRun : PreparedRun {
   HistoryRecorder* recorder = nullptr;
   std::vector<invariants::Monitor*> observers{};
   WorkloadDriver* driver = nullptr;  // for nodes that take core::ClientCall
 };
-// Gives the panel the facts of `run.supplied`.
-void SupplyPromises(const ClientsRun& run, invariants::internal::Seats& panel);
 
 struct WorldOfClients {
   Configuration config;

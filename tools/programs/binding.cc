@@ -151,7 +151,7 @@ Setup DefaultSetup(const Job& job, sim::Plan& plan) {
   plan.servers = {servers.first, servers.nodes};
   plan.caveats.insert(plan.caveats.end(), job.caveats.begin(), job.caveats.end());
   Setup setup{job, plan, static_cast<std::uint32_t>(plan.programs->machines.size())};
-  setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>(), TagOf<facts::Timely>()};
+  setup.silent = {TagOf<facts::SessionGuaranteesPromised>(), TagOf<facts::Vitals>()};
   for (const invariants::FactTag fact : invariants::internal::kTagsOf<Fact>) setup.silent.push_back(fact);
   for (const invariants::FactTag fact : invariants::internal::kTagsOf<SuppliedFact>) setup.silent.push_back(fact);
   setup.Announces<facts::LibraryStarted, facts::LibraryFailed, facts::DiskBetrayed, facts::RestartSucceeded,

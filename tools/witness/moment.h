@@ -39,8 +39,13 @@ struct Moment {
 
   template <class F>
   void Tell(const F& fact) const {
-    constexpr std::size_t kIndex = facts::OfWitness(F{}).index();
-    panel.OnSupplied(node(), kIndex, &fact);
+    if constexpr (core::AlternativeOf<F, facts::OfExporters>) {
+      constexpr std::size_t kFirst = std::variant_size_v<Supplied> - std::variant_size_v<facts::OfExporters>;
+      panel.OnSupplied(node(), kFirst + facts::OfExporters(F{}).index(), &fact);
+    } else {
+      constexpr std::size_t kIndex = facts::OfWitness(F{}).index();
+      panel.OnSupplied(node(), kIndex, &fact);
+    }
   }
   void TellAmount(Amount kind, std::uint64_t amount, std::uint64_t most) const {
     Tell(facts::AmountSeen{kind, amount, most});

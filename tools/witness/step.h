@@ -8,8 +8,11 @@
 #include "protocols/collector/messages.h"
 #include "protocols/collector/tiers/node.h"
 #include "protocols/core/env.h"
+#include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/facts/witness_facts.h"
+#include "protocols/core/variants.h"
 #include "sim/lifecycle.h"
 
 namespace tools::witness {
@@ -41,7 +44,7 @@ struct Step {
   collector::Export request;
   collector::ExportAnswer answer;
   collector::ExportRefused refusal;
-  core::NodeId from{};
+  core::NodeId from{};  // of an export or an answer
 
   const core::NodeContext* context = nullptr;
   std::optional<core::Refusal> injected;  // a fault demanded this answer to `request`
@@ -57,5 +60,8 @@ struct Step {
 
   [[nodiscard]] bool Is(sim::Lifecycle which) const { return cause == Cause::kLifecycle && lifecycle == which; }
 };
+
+// The facts that the witness supplies. No invariant listens to the step itself, but a story does.
+using Supplied = core::JoinVariants<facts::OfWitness, std::variant<Step>, facts::OfExporters>;
 
 }  // namespace tools::witness

@@ -8,6 +8,7 @@
 #include "protocols/collector/tiers/messages.h"
 #include "protocols/core/check.h"
 #include "tools/witness/collector_account.h"
+#include "tools/witness/export_attempts.h"
 #include "tools/witness/sdk_account.h"
 #include "tools/witness/service_account.h"
 #include "tools/witness/stored_spans.h"
@@ -57,6 +58,7 @@ std::size_t TracesOfLateSpan(const collector::Traffic& traffic) {
 struct ApplicationAccount {
   std::optional<ServiceAccount> service;
   std::optional<SdkAccount> sdk;
+  ExportAttempts attempts;
 };
 
 }  // namespace
@@ -113,9 +115,11 @@ class Witness::Accounts {
     if (moment.step.Is(sim::Lifecycle::kStart)) Start(number, account);
     if (account.service) account.service->Judge(moment);
     if (account.sdk) account.sdk->Judge(moment);
+    if (!traffic_.tiers.topology) account.attempts.Judge(moment, traffic_.exporter.timeout);
   }
 
   void Start(std::uint32_t number, ApplicationAccount& account) {
+    account.attempts = {};
     const bool is_service = number >= assignment_.replaying;
     if (is_service) account.service.emplace(traffic_.generated, number - assignment_.replaying, meant_);
     // An export without spans ends without any sign.
@@ -147,12 +151,7 @@ Witness::Witness(const collector::Traffic& traffic, const collector::Assignment&
     : backend_(backend), accounts_(std::make_unique<Accounts>(traffic, assignment, backend)) {}
 Witness::~Witness() = default;
 
-std::span<const invariants::FactTag> Witness::Facts() {
-  return core::internal::kTagsOf<core::JoinVariants<facts::OfWitness, std::variant<Step>>>;
-}
-
 void Witness::Judge(Step& step, invariants::internal::Seats& panel) {
-  // No invariant listens to the step itself, but a story does.
   panel.OnSupplied(step.context->self, std::variant_size_v<facts::OfWitness>, &step);
   accounts_->Judge(step, panel);
   step.claims.clear();

@@ -8,7 +8,6 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
-#include <span>
 #include <variant>
 
 #include "invariants/invariant.h"
@@ -27,14 +26,11 @@ class Witness {
   Witness& operator=(const Witness&) = delete;
   ~Witness();
 
-  // The panel must have been made with these as its supplied facts.
-  static std::span<const invariants::FactTag> Facts();
-
   // Of the cluster's steps, only the arrival of an export matters.
   [[nodiscard]] bool Watches(core::NodeId node, Step::Cause cause) const {
     return core::Number(node) >= backend_ || cause == Step::Cause::kExport;
   }
-  // Empties the step's lists.
+  // Empties the step's lists. The panel's supplied facts must begin with those of `Supplied`.
   void Judge(Step& step, invariants::internal::Seats& panel);
 
   void CountEarlyDecisions(sim::TierCounts& counts) const;
@@ -63,7 +59,10 @@ class Witnessed : public Panel {
   template <class M>
   static void OnCause(core::NodeId /*from*/, const M& /*m*/) {}
   void OnCause(core::NodeId /*from*/, const collector::Call& m) { Note(Step::Cause::kCall, m, step_.call); }
-  void OnCause(core::NodeId /*from*/, const collector::ExportAnswer& m) { Note(Step::Cause::kAnswer, m, step_.answer); }
+  void OnCause(core::NodeId from, const collector::ExportAnswer& m) {
+    step_.from = from;
+    Note(Step::Cause::kAnswer, m, step_.answer);
+  }
   void OnCause(core::NodeId /*from*/, const collector::ExportRefused& m) {
     Note(Step::Cause::kRefusal, m, step_.refusal);
   }

@@ -41,7 +41,12 @@ struct Health {
   // When the link was last cut or restored in this direction.
   std::function<core::TrueTime(core::NodeId, core::NodeId)> link_since =
       [](core::NodeId /*from*/, core::NodeId /*to*/) { return core::TrueTime{}; };
-  std::uint64_t messages = 0, requests = 0;  // that nodes and clients have sent so far
+  std::uint64_t messages = 0, requests = 0;  // that nodes and clients have sent so far; with collectors, only members
+  std::uint64_t spans = 0;                   // that applications have emitted so far
+  // When a link between the two last lost a packet by chance, or later. kNobody stands for any endpoint.
+  std::function<core::TrueTime(core::NodeId, core::NodeId)> lost_at = [](core::NodeId /*a*/, core::NodeId /*b*/) {
+    return core::TrueTime::min();
+  };
 
   // Whether the faults may affect any node in a way that `undisturbed_since` does not show: late copies of packets, a
   // queue that a fault has left, a fault without a victim, or the damage that stays outside the healed core.

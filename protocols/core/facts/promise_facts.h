@@ -1,6 +1,6 @@
 // Promises: guarantees that a protocol states (core::Needs), with the bounds that follow from a run's settings.
 //
-// No node announces them. Each is supplied once, at the start of a run with clients, if the settings allow for it
+// No node announces them. Each is supplied once, at the start of a run, if the settings allow for it
 // (tools/applicability/guarantees.h). An invariant that names a promise applies only to such runs.
 #pragma once
 
@@ -13,6 +13,7 @@ namespace facts {
 // `recovery` is always the protocol's recovery timeout.
 struct EveryMemberServes {
   core::Duration recovery{};
+  std::uint32_t attempts = 1;  // one less may all be lost by chance
 };
 struct MinorityServes {};
 struct MinorityStops {
@@ -23,6 +24,7 @@ struct CatchUpPromised {
   core::Duration recovery{}, within{}, round{};
   std::uint32_t batch = 1;
   core::Duration snapshots{};  // more, if the leader may have compacted entries that the member lacks
+  core::Duration per_span{};   // and then this much more for each span so far
 };
 struct LeaderKept {
   core::Duration recovery{};
@@ -31,11 +33,11 @@ struct LeaderKept {
 struct AnswersPromised {
   core::Duration recovery{}, within{};
 };
-// The clients' links lose nothing, and a request or its reply takes at most this long.
+// Unless it is lost, a request or its reply takes at most this long.
 struct RefusalsPromised {
   core::Duration delivery{};
 };
-// The members' links lose nothing, and a message and its answer take at most this long.
+// Unless one is lost, a message and its answer take at most this long.
 struct PromptnessPromised {
   core::Duration recovery{}, answer{};
 };
@@ -46,6 +48,7 @@ struct MessageBudget {
 // Healthy members exchange updates `within` this time.
 struct SpreadPromised {
   core::Duration recovery{}, within{};
+  core::Duration per_span{};  // more for each span so far, since a member may have to fetch them all
 };
 struct OwnCopyRead {};
 // The longest probe and suspicion in true time, and the time in which two linked members exchange their views.
@@ -55,6 +58,7 @@ struct DetectionPromised {
 // Without faults, any work that has begun is done `within` this time.
 struct RecoveryPromised {
   core::Duration recovery{}, within{};
+  core::Duration per_span{};  // as in SpreadPromised
 };
 
 }  // namespace facts
