@@ -21,6 +21,7 @@
 #include "sim/demand.h"
 #include "sim/liveness/not_judged.h"
 #include "sim/plan.h"
+#include "sim/usage.h"
 
 namespace sim {
 
@@ -293,6 +294,7 @@ struct Report {
   std::shared_ptr<ServiceLevels> levels{};          // set whenever `service` is; see service_levels.h
   bool is_typed_seed = false;                       // see Plan::is_typed_seed
   std::vector<NotJudged> not_judged{};              // the entries of an invariant are side by side
+  std::vector<ProtocolPart> parts{};                // empty for programs and wrapped libraries
 };
 
 }  // namespace sim

@@ -271,6 +271,7 @@ void CompleteMonitors(Watched& watched, const Plan& plan, Report& report) {
 void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
   ReportEngine(watched.engine(), plan, report);
   report.announced = watched.Announced();
+  report.parts = watched.Parts();
   report.effort = watched.Measured();
   report.recording = std::move(watched.recorder().lines);
   report.causes = watched.engine().TakeCauses();

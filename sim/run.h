@@ -177,6 +177,7 @@ class Watched {
   virtual bool BeginsClosing() = 0;
 
   virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
+  [[nodiscard]] virtual std::vector<ProtocolPart> Parts() const = 0;
   virtual std::optional<Effort> Measured() const = 0;
   [[nodiscard]] virtual std::optional<std::uint64_t> StoredBytes() const = 0;
   [[nodiscard]] virtual std::optional<std::uint64_t> BytesBetweenRegions() const = 0;
@@ -256,6 +257,7 @@ class WatchedWorld final : public Watched {
   bool BeginsClosing() override { return world_.BeginsClosing(watcher_); }
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
+  [[nodiscard]] std::vector<ProtocolPart> Parts() const override { return world_.Parts(); }
   std::optional<Effort> Measured() const override { return world_.Measured(); }
   [[nodiscard]] std::optional<std::uint64_t> StoredBytes() const override { return world_.StoredBytes(); }
   [[nodiscard]] std::optional<std::uint64_t> BytesBetweenRegions() const override {

@@ -45,6 +45,7 @@
 #include "sim/slab.h"
 #include "sim/timers.h"
 #include "sim/transport.h"
+#include "sim/usage.h"
 
 namespace sim {
 
@@ -208,6 +209,16 @@ class World : public Engine {
     if constexpr (kAnnouncesRanges)  // they count as the facts that they stand for
       counts.erase(counts.begin() + static_cast<std::ptrdiff_t>(typename N::Fact(facts::UpdatesKnown{}).index()));
     return counts;
+  }
+  // The protocol's own messages, timers and records. Those of collectors come after them in each variant.
+  [[nodiscard]] std::vector<ProtocolPart> Parts() const {
+    if constexpr (kHasSubstrate) {
+      return usage_.PartsOf<decltype(N::substrate)>();
+    } else if constexpr (MachineNode<N> || core::ProcessNode<N>) {
+      return {};
+    } else {
+      return usage_.PartsOf<N>();
+    }
   }
   // Expensive: it visits every node.
   facts::Vitals Vitals() const {
@@ -637,6 +648,7 @@ class World : public Engine {
       Hands<Observer> hands(*this, observer);
       if (!AppendAll(node, effects_.written.size(), hands)) return effects_.Clear();
     }
+    for (const auto& record : effects_.written) usage_.Note(ProtocolPart::Kind::kRecord, record);
     Sink<Observer> sink{*this, node, observer};
     bool waits = plan_->disk.sync;
     if constexpr (requires { requires N::kUsesDevices; }) waits = waits && !physics_.disks[node].write_back;
@@ -865,6 +877,7 @@ class World : public Engine {
     const bool ignored = static_cast<int>(type) == mutation_.ignore_message;
     Absorb({event.at, 0, kMessage, slot, to}, core::Number(from));
     digest_.state.Mix(type);
+    usage_.Note(ProtocolPart::Kind::kMessage, packet.message);
     RunNodeInline(
         to, observer, [&](N & n, core::Env<N> & env) __attribute__((always_inline)) {
           core::VisitInline(
@@ -924,11 +937,21 @@ class World : public Engine {
     const typename N::Timer timer = slot.timer;
     Absorb(event, 0);
     digest_.Absorb(timer);
+    NoteUsed(timer);
     TellCause(observer, timer);
     Note(observer, [&] { return EntrySource{Entry::Kind::kTimer, event.to, ValueAt(timer)}; });
     RunNode(event.to, observer,
             [&](N& n, core::Env<N>& env) { FAULTLINE_HANDLER(event.to, core::crashes::kTimers, n.On(timer, env)); });
     return true;
+  }
+
+  static constexpr bool kHasSubstrate = kExports && requires { N::substrate; };
+  void NoteUsed(const typename N::Timer& timer) {
+    if constexpr (kHasSubstrate) {
+      if (timer.index() == 0) usage_.Note(ProtocolPart::Kind::kTimer, std::get<0>(timer));
+    } else {
+      usage_.Note(ProtocolPart::Kind::kTimer, timer);
+    }
   }
 
   void RescheduleTimers(std::uint32_t node) {
@@ -1101,6 +1124,7 @@ class World : public Engine {
   std::vector<Timers<typename N::Timer>> timers_;
   Transport<N> transport_;
   std::array<std::uint64_t, std::variant_size_v<typename N::Fact>> announced_{};
+  Usage usage_;
   core::Effects<N> effects_;                 // empty between steps
   core::List<facts::SpanCarried> manifest_;  // likewise
   Event popped_{};                           // a member, so that it survives a crash

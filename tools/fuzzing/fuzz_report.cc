@@ -6,6 +6,7 @@
 #include <limits>
 #include <set>
 
+#include "absl/strings/str_join.h"
 #include "scenarios/format/text.h"
 #include "sim/fault.h"
 #include "sim/programs/plan.h"
@@ -108,6 +109,25 @@ std::string ParametersText(const FuzzResults& results) {
   return "  parameters  " + ParameterText(AllGaps(results), std::numeric_limits<std::size_t>::max()) + "\n";
 }
 
+std::vector<std::string> UnusedParts(const FuzzResults& results) {
+  std::vector<std::string> unused;
+  for (const auto& [name, runs] : results.parts) {
+    if (runs == 0) unused.push_back(name);
+  }
+  return unused;
+}
+
+// "  unused      raft: message TimeoutNow, timer Transfer": a line for each protocol.
+std::string UnusedText(const FuzzResults& results) {
+  std::map<std::string, std::vector<std::string>> by_protocol;
+  for (const std::string& name : UnusedParts(results))
+    by_protocol[name.substr(0, name.find(' '))].push_back(name.substr(name.find(' ') + 1));
+  std::string text;
+  for (const auto& [protocol, names] : by_protocol)
+    text += LabelledParagraph(text.empty() ? "unused" : "", protocol + ": " + absl::StrJoin(names, ", "));
+  return text;
+}
+
 std::string CoverageText(const FuzzResults& results, const Style& style, bool verbose) {
   std::set<std::string> unjudged, harmless;
   for (const auto& [name, total] : results.judged) {
@@ -119,7 +139,7 @@ std::string CoverageText(const FuzzResults& results, const Style& style, bool ve
   std::string text = "  checked     " + Grouped(results.judged.size() - unjudged.size()) + " of " +
                      Grouped(results.judged.size()) + " invariants" +
                      (unjudged.empty() ? "" : style.Doubtful("; no run reached" + Names(unjudged))) + "\n";
-  text += NotJudgedLines(results.rules, verbose);
+  text += NotJudgedLines(results.rules, verbose) + UnusedText(results);
   text += "  faults      " + Grouped(results.struck.size() - harmless.size()) + " of " +
           Grouped(results.struck.size()) + " kinds had an effect" +
           (harmless.empty() ? "" : style.Doubtful("; without effect:" + Names(harmless))) + "\n";
@@ -345,6 +365,7 @@ std::string FuzzJson(const FuzzResults& results, const std::function<void(FieldW
   }
   WriteDemands(out, results);
   WriteNotJudged(results.rules, out);
+  if (const std::vector<std::string> unused = UnusedParts(results); !unused.empty()) WriteNames(out, "unused", unused);
   out.EndObject();
   return out.Take() + "\n";
 }

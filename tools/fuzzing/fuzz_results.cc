@@ -184,6 +184,10 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
     struck[fault.kind].effects += fault.effects;
   }
   rules.Add(report);
+  for (const auto& [kind, name, is_used] : report.parts) {
+    const std::string_view of_kind = sim::ProtocolPart::kKindNames[static_cast<std::size_t>(kind)];
+    parts[protocol + " " + std::string(of_kind) + " " + std::string(name)] += is_used ? 1 : 0;
+  }
   if (!report.drawn.empty()) parameters[protocol].Add(report.drawn);
   for (const sim::CoverageCell& cell : report.coverage) {
     ++cells[protocol + " " + cell.kind + " " + std::string(cell.role) + " " + std::string(cell.phase)];
@@ -305,6 +309,11 @@ std::string PrintFuzzResults(const FuzzResults& results) {
   }
   PrintTargets(results, proto);
   StoreRules(results.rules, proto);
+  for (const auto& [name, runs] : results.parts) {
+    auto& added = *proto.add_part();
+    added.set_name(name);
+    added.set_runs(runs);
+  }
   PrintAssertions(results.assertions, proto);
   if (results.spans.runs > 0) PrintSpans(results.spans, *proto.mutable_spans());
   return scenarios::PrintText(proto);
@@ -366,6 +375,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
     results.assertions[{one.kind(), one.name()}] = {one.held(), one.failed(), one.runs()};
   ParseTargets(proto, results);
   results.rules = ReadRules(proto);
+  for (const auto& one : proto.part()) results.parts[one.name()] = one.runs();
   absl::StatusOr<DemandTotals> demands = ReadTotals(proto);
   if (!demands.ok()) return absl::InvalidArgumentError(where.Error("totals", std::string(demands.status().message())));
   results.demands = *std::move(demands);
@@ -432,6 +442,7 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   sim::AddAssertionCounts(b.assertions, joined.assertions);
   joined.spans.Add(b.spans);
   joined.rules.Join(b.rules);
+  for (const auto& [name, runs] : b.parts) joined.parts[name] += runs;
   joined.stopped_at_violation |= b.stopped_at_violation;
   joined.sources.insert(b.sources.begin(), b.sources.end());
   while (joined.sources.size() > kMostSources) joined.sources.erase(std::prev(joined.sources.end()));

@@ -93,6 +93,7 @@ struct FuzzResults {
   bool stopped_at_violation = false;  // before its runs or its time were used up
   SourceHashes sources{};
   RuleCoverage rules{};
+  std::map<std::string, std::uint64_t> parts{};  // the runs that used each one, such as "raft message Vote"
 
   void Add(const std::string& protocol, const sim::Report& report);
   // Counts the run for its target. `expected` is the invariant that the scenario expects to be violated, or empty.

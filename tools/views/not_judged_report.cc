@@ -17,20 +17,6 @@ namespace tools {
 namespace not_judged_report {
 namespace {
 
-// A paragraph behind a label, broken at spaces.
-std::string Labelled(std::string_view label, const std::string& text) {
-  constexpr std::size_t kIndent = 14, kWidth = 110;
-  std::string lines, line = absl::StrCat("  ", std::string(label));
-  line.resize(kIndent - 1, ' ');
-  const std::vector<std::string> words = absl::StrSplit(scenarios::Printable(text), ' ');
-  for (const std::string& word : words) {
-    if (line.size() > kIndent && line.size() + 1 + word.size() > kWidth)
-      lines += std::exchange(line, std::string(kIndent + 1, ' ')) + "\n";
-    line += " " + word;
-  }
-  return lines + line + "\n";
-}
-
 // The invariants by their need, in the order of first appearance.
 class Groups {
  public:
@@ -43,7 +29,8 @@ class Groups {
     std::string text;
     for (const auto& [need, names] : groups_) {
       const std::string verb = names.size() == 1 ? ": it needs " : ": they need ";
-      text += Labelled(text.empty() ? "not judged" : "", absl::StrJoin(names, ", ") + verb + std::string(need));
+      text +=
+          LabelledParagraph(text.empty() ? "not judged" : "", absl::StrJoin(names, ", ") + verb + std::string(need));
     }
     return text;
   }
@@ -77,14 +64,27 @@ std::string SeldomLines(const RuleCoverage& coverage, bool verbose) {
     const auto need = total.needs.find(total.CommonestNeed());
     item += need == total.needs.end() ? ": " + WhyIdle(name) : "; " + Grouped(need->second) + " lacked " + need->first;
   }
-  if (!verbose) return items.empty() ? "" : Labelled("seldom", absl::StrJoin(items, ", "));
+  if (!verbose) return items.empty() ? "" : LabelledParagraph("seldom", absl::StrJoin(items, ", "));
   std::string text;
-  for (const std::string& item : items) text += Labelled(text.empty() ? "seldom" : "", item);
+  for (const std::string& item : items) text += LabelledParagraph(text.empty() ? "seldom" : "", item);
   return text;
 }
 
 }  // namespace
 }  // namespace not_judged_report
+
+std::string LabelledParagraph(std::string_view label, const std::string& text) {
+  constexpr std::size_t kIndent = 14, kWidth = 110;
+  std::string lines, line = absl::StrCat("  ", std::string(label));
+  line.resize(kIndent - 1, ' ');
+  const std::vector<std::string> words = absl::StrSplit(scenarios::Printable(text), ' ');
+  for (const std::string& word : words) {
+    if (line.size() > kIndent && line.size() + 1 + word.size() > kWidth)
+      lines += std::exchange(line, std::string(kIndent + 1, ' ')) + "\n";
+    line += " " + word;
+  }
+  return lines + line + "\n";
+}
 
 std::string NotJudgedLines(const sim::Report& report, bool verbose) {
   not_judged_report::Groups groups;
@@ -94,8 +94,7 @@ std::string NotJudgedLines(const sim::Report& report, bool verbose) {
     const bool is_first = std::exchange(last, invariant) != invariant;
     if (broken == nullptr) {
       if (verbose && !report.violation)
-        idle += not_judged_report::Labelled(idle.empty() ? "idle" : "",
-                                            invariant + ": " + not_judged_report::WhyIdle(invariant));
+        idle += LabelledParagraph(idle.empty() ? "idle" : "", invariant + ": " + not_judged_report::WhyIdle(invariant));
     } else if (verbose || (is_first && broken->of == sim::Assumption::Of::kSetting)) {
       groups.Add(broken->need, invariant);
     }

@@ -2,12 +2,16 @@
 #pragma once
 
 #include <string>
+#include <string_view>
 
 #include "sim/report.h"
 #include "tools/applicability/rule_coverage.h"
 #include "tools/views/json_fields.h"
 
 namespace tools {
+
+// A paragraph behind a label, broken at spaces.
+std::string LabelledParagraph(std::string_view label, const std::string& text);
 
 // "  not judged  leader-kept, stable-leader: they need …", a line for each assumption that the settings break.
 // `verbose` adds those that the kind of run breaks, and the backstops that had nothing to check.
