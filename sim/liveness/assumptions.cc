@@ -148,10 +148,6 @@ constexpr Assumption kSyncWithinSilence{
       return !needs.minority_stops || !needs.answer || plan.disk.sync_latency.Longest() <= 2 * *needs.answer;
     }};
 
-constexpr Assumption kNoCollectors{"no_collectors", "clients instead of traces",
-                                   "An export only writes, and returns no value.",
-                                   [](const Plan& plan) { return plan.hops.empty(); }, Assumption::Of::kKindOfRun};
-
 constexpr Assumption kClients{"clients", "workload.clients", "Only a client's request shows whether a node serves.",
                               [](const Plan& plan) { return plan.workload.clients > 0; }, Assumption::Of::kKindOfRun};
 

@@ -76,7 +76,6 @@ extern const Assumption kSyncWithinSilence;
 
 // --- the callers ---
 extern const Assumption kClients;
-extern const Assumption kNoCollectors;
 extern const Assumption kNoOrders;
 extern const Assumption kCallers;
 extern const Assumption kDirectCallers;

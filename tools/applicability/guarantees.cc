@@ -47,7 +47,7 @@ std::vector<Guarantee> Table() {
   return {
       {.fact = TagOf<facts::OwnCopyRead>(),
        .is_stated = [](const Plan& plan) { return plan.needs.reads_own_copy; },
-       .assumes = {&kNoCollectors},
+       .assumes = {},
        .bounds = [](const Plan& /*plan*/) -> Bounds { return facts::OwnCopyRead{}; }},
       {.fact = TagOf<facts::MinorityServes>(),
        .is_stated = [](const Plan& plan) { return plan.needs.minority_serves; },

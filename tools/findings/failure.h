@@ -20,9 +20,10 @@ struct Failure {
   std::string assertion{};              // of a program
   std::optional<std::uint32_t> kind{};  // which of the invariant's checks failed; a stored failure has none
   bool is_known_gap = false;
-  bool is_unreachable = false;      // a stored assertion says that its place is never reached, so a fix may remove it
-  std::string function{};           // see scenarios::FaultingFunction
-  bool names_only_service = false;  // its signature; a stored failure does not know it
+  bool is_unreachable = false;  // a stored assertion says that its place is never reached, so a fix may remove it
+  std::string function{};       // see scenarios::FaultingFunction
+  // The signature is only a service's name. This is always false for a stored failure.
+  bool names_only_service = false;
 
   // "restart: panic: entry * is missing", or "no-crash: in Append"
   [[nodiscard]] std::string Name() const;

@@ -50,7 +50,8 @@ class Moves {
  private:
   struct Way {
     std::uint64_t runs = 0;
-    absl::uint128 weight = 0;  // this and the rest are of the best example
+    // The remaining fields describe the run that shows the change best.
+    absl::uint128 weight = 0;
     std::uint64_t seed = 0, before = 0, now = 0;
   };
 

@@ -33,7 +33,7 @@ constexpr const char* kFirstLine = "counters\t1";
 constexpr std::size_t kMostBytes = std::size_t{256} << 20;
 constexpr std::size_t kMostNames = 10'000;
 
-// A time at which something began is no amount.
+// Skips fields that end in `from_ns`, since they are instants and not counters.
 void AddNumbers(tracing::JsonReader& in, const std::string& prefix, CampaignCounters& all, CampaignCounters::Run& run) {
   using Kind = tracing::JsonReader::Kind;
   in.BeginObject();

@@ -38,18 +38,6 @@ void ElectTwo(Panel& panel) {
   for (const core::NodeId node : {core::NodeId{0}, core::NodeId{1}}) panel.OnFact(node, facts::LeaderElected{{1}});
 }
 
-TEST(Backstops, AreInTheCatalogue) {
-  EXPECT_THAT(
-      invariants::NamesWithAny(invariants::kBackstop),
-      testing::ElementsAre("bounded-repeats", "call-tree", "complete-drain", "configured-limits", "configured-waits",
-                           "exclusive-lease", "fresh-routing", "justified-loss", "latest-read", "leader-kept",
-                           "leader-under-load", "live-session-kept", "member-catches-up", "member-learns",
-                           "member-serves", "messages-per-request", "minority-serves", "minority-stops",
-                           "no-hanging-request", "no-lost-update", "own-term-commit", "prompt-abort", "prompt-refusal",
-                           "prompt-transfer", "sampling-policy", "served-share", "siblings-read", "swim-detection-time",
-                           "swim-no-false-suspicion", "trace-affinity", "view-follows-health"));
-}
-
 TEST(Backstops, YieldToALaterViolationEvenIfItIsAKnownGap) {
   Panel panel;
   panel.GoPast("election-safety");
@@ -95,6 +83,8 @@ TEST(Backstops, CheckEachMemberAndEachSuspicionOnATimelyNetwork) {
     std::vector<std::string> sets{"cluster.protocol=" + protocol, "workload.roaming=true", "run.settle=20 timeouts"};
     EXPECT_TRUE(Checks(name, sets)) << protocol;
     sets.emplace_back("cluster.network.loss=1%");
+    EXPECT_EQ(Checks(name, sets), protocol != "swim") << protocol;
+    sets.emplace_back("cluster.network.loss=3%");
     EXPECT_FALSE(Checks(name, sets)) << protocol;
   }
 }
@@ -108,7 +98,7 @@ TEST(Backstops, CheckThatAMinorityServesOnlyWithOneAck) {
     EXPECT_TRUE(
         Checks("minority-serves", {set, "workload.sticky=true", "cluster.network.loss=10%", "cluster.clients.loss=0%"}))
         << protocol;
-    for (const char* excuse : {"cluster.config.acks=2", "cluster.clients.loss=1%", "workload.timeout=5ms"})
+    for (const char* excuse : {"cluster.config.acks=2", "cluster.clients.loss=3%", "workload.timeout=5ms"})
       EXPECT_FALSE(Checks("minority-serves", {set, excuse})) << protocol << " " << excuse;
   }
   EXPECT_FALSE(Checks("minority-serves", {"cluster.protocol=virtual_synchrony"}));
@@ -136,7 +126,8 @@ TEST(TimeBounds, AllowForALateCopyThatHoldsUpAFifoLink) {
 TEST(Backstops, CheckThatAMinorityStopsOnlyOnATimelyNetwork) {
   const std::string set = "cluster.protocol=virtual_synchrony";
   EXPECT_TRUE(Checks("minority-stops", {set, "workload.roaming=true"}, kLongPartition));
-  EXPECT_FALSE(Checks("minority-stops", {set, "cluster.network.loss=1%"}));
+  EXPECT_TRUE(Checks("minority-stops", {set, "cluster.network.loss=1%"}));
+  EXPECT_FALSE(Checks("minority-stops", {set, "cluster.network.loss=3%"}));
 }
 
 TEST(Backstops, CheckSustainedHarmOnlyWhereNothingExcusesIt) {

@@ -10,6 +10,7 @@
 #include "gmock/gmock.h"
 #include "invariants/invariant.h"
 #include "invariants/liveness/linked.h"
+#include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/member_facts.h"
 #include "sim/liveness/disturbances.h"
 #include "sim/liveness/time_bounds.h"
@@ -61,11 +62,13 @@ TEST(Promises, AreCheckedWhileANodeIsDown) {
   EXPECT_GT(ChecksOf("prompt-transfer", "raft", {"workload.transfers=10%"}), 0);
 }
 
-TEST(Promises, LossOnlyWidensABoundButABandwidthLeavesNone) {
+TEST(Promises, LossOnlyWidensABoundButAQueueLeavesNone) {
   for (const auto& [name, protocol] :
        {std::pair{"member-catches-up", "raft"}, {"member-learns", "gossip"}, {"swim-detection-time", "swim"}}) {
     EXPECT_GT(ChecksOf(name, protocol, {"cluster.network.loss=10%"}), 0) << name;
-    EXPECT_EQ(ChecksOf(name, protocol, {"cluster.network.bandwidth=10MB/s"}), 0) << name;
+    EXPECT_GT(ChecksOf(name, protocol, {"cluster.network.bandwidth=100MB/s"}), 0) << name;
+    EXPECT_EQ(ChecksOf(name, protocol, {"cluster.network.bandwidth=2kB/s", "workload.think=1s", "run.settle=1s"}), 0)
+        << name;
   }
 }
 
@@ -128,6 +131,58 @@ TEST(Disturbances, CountForTheirOwnNodeUntilTheirAftermathEnds) {
   for (const std::uint32_t node : {0, 1}) disturbances.NoteEndpoint(node, false, TrueTime{2s});
   EXPECT_EQ(disturbances.UndisturbedSince(0), TrueTime{5s});
   EXPECT_EQ(disturbances.UndisturbedSince(1), TrueTime{});
+}
+
+TEST(Disturbances, KnowTheLastLossOfALinkOfANodeAndOfAll) {
+  constexpr std::uint32_t kAny = core::Number(facts::kNobody);
+  for (const std::uint32_t endpoints : {4, 300}) {
+    sim::Disturbances disturbances(endpoints);
+    disturbances.NoteLoss(1, 0, TrueTime{1s});
+    disturbances.NoteLoss(1, 2, TrueTime{2s});
+    disturbances.NoteEndpoint(1, true, TrueTime{3s});
+    EXPECT_EQ(disturbances.LostAt(0, 1), TrueTime{1s});
+    EXPECT_EQ(disturbances.LostAt(1, 3), TrueTime::min());
+    EXPECT_EQ(disturbances.LostAt(0, kAny), TrueTime{1s});
+    EXPECT_EQ(disturbances.LostAt(kAny, 1), TrueTime{2s});
+    EXPECT_EQ(disturbances.LostAt(kAny, kAny), TrueTime{2s});
+  }
+}
+
+// The application n3 exports to n0, which lets each attempt time out after a new epoch. One link has just lost a
+// packet.
+std::string ViolationOfExports(const char* name, std::uint32_t lossy_a, std::uint32_t lossy_b) {
+  const auto monitor = invariants::Find(name)->make();
+  invariants::Story story(*monitor);
+  story(0, facts::RefusalsPromised{1s});
+  story(0, facts::AnswersPromised{1s, 1s});
+  story(0, facts::MinorityServes{});
+  story(3, facts::ExportSent{{.request = {}, .function = facts::Operation::kWrite, .at = TrueTime{5s}}});
+  story(3, facts::ExportServed{});
+  for (TrueTime sent{10s}; sent < TrueTime{40s}; sent += 10s) {
+    story(3, facts::ExportSent{{.request = {}, .function = facts::Operation::kWrite, .at = sent}});
+    story.At(sent.time_since_epoch() + 2s);
+    if (name == std::string("prompt-refusal")) story(0, facts::EpochEntered{{2}});
+    story.At(sent.time_since_epoch() + 9s);
+    story(3, facts::ExportFailed{{.request = {}, .at = sent + 9s}});
+    facts::Health health = invariants::AllHealthy(4);
+    health.lost_at = [&](NodeId a, NodeId b) {
+      const auto is_end = [&](NodeId node) {
+        return node == facts::kNobody || node == NodeId{lossy_a} || node == NodeId{lossy_b};
+      };
+      return is_end(a) && is_end(b) ? sent : TrueTime::min();
+    };
+    story(0, health);
+  }
+  return monitor->violation;
+}
+
+TEST(RulesForCallers, JudgeExportsAndExcuseOnlyALossThatMayHaveHitThem) {
+  for (const char* name : {"prompt-refusal", "no-hanging-request", "minority-serves"}) {
+    EXPECT_THAT(ViolationOfExports(name, 1, 2), HasSubstr("n0 ")) << name;
+    EXPECT_EQ(ViolationOfExports(name, 0, 3), "") << name;
+  }
+  EXPECT_EQ(ViolationOfExports("no-hanging-request", 0, 1), "");
+  EXPECT_NE(ViolationOfExports("prompt-refusal", 0, 1), "");
 }
 
 // Of three members, this one has had a fault until 2 s.

@@ -66,8 +66,9 @@ TEST_F(Causes, ARunThatIsCutShortStaysInconclusive) {
 TEST_F(Causes, AnInvariantWithoutChecksIsListedWithTheReason) {
   const Result result = Faultline("run --verbose " + Verdict("recorded_only"));
   EXPECT_EQ(result.code, kInconclusive);
-  EXPECT_THAT(result.out, HasSubstr("  context-causality            inconclusive  0 checks  not applicable: no "
-                                    "application calls another one\n"));
+  EXPECT_THAT(result.out,
+              HasSubstr("  context-causality            inconclusive  0 checks  not applicable: it needs an "
+                        "application that calls another one\n"));
   EXPECT_THAT(result.out, HasSubstr("  leader-completeness          not exercised  no leader was elected "
                                     "after something had been committed\n"));
 }
