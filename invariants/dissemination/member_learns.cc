@@ -46,7 +46,7 @@ struct MemberLearns {
 
   Ruling On(core::NodeId /*nobody*/, const facts::SpreadPromised& f) {
     promise = f;
-    alarm = core::TrueTime{f.recovery / kLooksPerRecovery};
+    alarm = core::TrueTime{BetweenLooks()};
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::UpdatesRecovered& /*f*/) {
@@ -78,7 +78,7 @@ struct MemberLearns {
   }
 
   Ruling On(core::NodeId /*nobody*/, const facts::Health& health, const LogViews& /*logs*/, core::TrueTime now) {
-    alarm = now + promise.recovery / kLooksPerRecovery;
+    alarm = now + BetweenLooks();
     std::uint32_t paid = 0;
     bool is_pending = false;
     const core::Duration within = WithSpans(promise.within, promise.per_span, health);
@@ -100,8 +100,12 @@ struct MemberLearns {
   }
 
  private:
-  static constexpr int kLooksPerRecovery = 2;
-  static constexpr std::size_t kMostDebtors = 64;  // a look takes quadratic time
+  static constexpr std::size_t kMostDebtors = 16;  // a look takes quadratic time
+
+  // The recovery timeout of a large cluster may be longer than the whole storm.
+  [[nodiscard]] core::Duration BetweenLooks() const {
+    return std::min<core::Duration>(promise.recovery / 2, std::chrono::seconds(1));
+  }
 
   static bool IsLinkedToAll(core::NodeId node, const core::List<core::NodeId>& group, core::TrueTime since,
                             const facts::Health& health) {

@@ -154,7 +154,7 @@ TEST(Guarantees, JudgeCollectorsAsTheyDoClients) {
       for (const char* name : {"member-catches-up", "member-serves", "no-hanging-request"})
         EXPECT_GT(ChecksOf(name, raft), 0) << name << " " << setting << load;
       const sim::Report gossip = RunOf(load + partition, {setting, "cluster.protocol=gossip"});
-      for (const char* name : {"bounded-repeats", "minority-serves"})
+      for (const char* name : {"member-learns", "bounded-repeats", "minority-serves"})
         EXPECT_GT(ChecksOf(name, gossip), 0) << name << " " << setting << load;
     }
     for (const char* name : {"leader-under-load", "served-share", "messages-per-request"})
