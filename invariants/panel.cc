@@ -307,9 +307,10 @@ std::span<const std::pair<std::string_view, FactTag>> Seats::silenced() const {
 
 void Seats::NoteBroken(std::size_t seat, core::NodeId node) {
   if (broken_ < seats_.size()) {
-    const auto rank = [&](std::size_t place) { return std::pair(!seats_[place].backstop, !seats_[place].passed); };
-    const bool outranks = seat == wanted_ || rank(seat) > rank(broken_);
-    if (broken_ == wanted_ || !outranks) return;
+    const auto rank = [&](std::size_t place) {
+      return RankOfViolation{place == wanted_, !seats_[place].backstop, !seats_[place].passed};
+    };
+    if (rank(seat) <= rank(broken_)) return;
   }
   broken_ = seat;
   broken_at_ = node;

@@ -2,6 +2,7 @@
 // `static constexpr Traits kTraits = kOfHealedCore | kOfService;`.
 #pragma once
 
+#include <compare>
 #include <cstdint>
 #include <string_view>
 #include <vector>
@@ -39,6 +40,14 @@ inline constexpr Traits kOfSequentialHistory = 1U << 12;
 inline constexpr Traits kOfCompareAndSet = 1U << 13;  // the registers have that operation too
 // A correct tail sampler violates it after a crash or a late span, unless its policies read only the trace's id.
 inline constexpr Traits kOfLastingDecisions = 1U << 14;
+
+// A later violation replaces the reported one only if its rank is higher.
+struct RankOfViolation {
+  bool is_wanted = false;  // the run goes on until this invariant is violated
+  bool is_no_backstop = false;
+  bool is_no_known_gap = false;
+  auto operator<=>(const RankOfViolation&) const = default;
+};
 
 // Whether the catalogue has this invariant, with all of these traits.
 bool HasTraits(std::string_view name, Traits traits);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <memory>
 #include <string>
-#include <tuple>
 
 #include "invariants/traits.h"
 #include "sim/run.h"
@@ -11,11 +10,10 @@
 namespace tools {
 namespace {
 
-// As on a panel (invariants/panel.cc), a later violation is reported only if it has a higher rank.
-auto RankOfViolation(const sim::Plan& plan, const std::string& monitor) {
+invariants::RankOfViolation RankOf(const sim::Plan& plan, const std::string& monitor) {
   const bool is_backstop = monitor != plan.violates && invariants::HasTraits(monitor, invariants::kBackstop);
   const bool is_gap = std::ranges::count(plan.known_gaps, monitor, &sim::KnownGap::monitor) > 0;
-  return std::tuple(monitor == plan.until, !is_backstop, !is_gap);
+  return {monitor == plan.until, !is_backstop, !is_gap};
 }
 
 }  // namespace
@@ -36,8 +34,7 @@ void JudgeAfterRun(std::string_view invariant, const sim::Plan& plan, absl::Func
   std::erase_if(report.not_judged, [&](const sim::NotJudged& listed) { return listed.invariant == name; });
   sim::internal::ReportMonitor(name, monitor->judged, monitor->violation, monitor->undecided, "", {}, report);
   std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
-  const bool is_reported =
-      !report.violation || RankOfViolation(plan, name) > RankOfViolation(plan, report.violation->monitor);
+  const bool is_reported = !report.violation || RankOf(plan, name) > RankOf(plan, report.violation->monitor);
   if (!monitor->violation.empty() && is_reported)
     report.violation = sim::Violation{name, report.events, report.simulated, {}, monitor->violation, {}, monitor->kind};
 }
