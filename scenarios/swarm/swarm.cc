@@ -15,6 +15,7 @@
 #include "scenarios/swarm/swarm_faults.h"
 #include "scenarios/swarm/swarm_open_tiers.h"
 #include "scenarios/swarm/swarm_programs.h"
+#include "scenarios/swarm/swarm_rare_settings.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "scenarios/swarm/swarm_tiers.h"
 #include "sim/fault.h"
@@ -30,13 +31,22 @@ constexpr std::int64_t kSpareBandwidth = 8;
 
 bool AsksForTiers(const Scenario& scenario) { return scenario.swarm().tiers() || !scenario.traces().tiers().empty(); }
 
-// Such times were chosen for a storm of 10 s and for timers that suit the network.
-bool HasTimesOfItsOwn(const Scenario& scenario) {
+bool GivesTimes(const Scenario& scenario) {
   const faultline::scenarios::Run& run = scenario.run();
   const bool in_run = !run.duration().empty() || !run.warm_up().empty() || !run.settle().empty() ||
                       !run.serve_within().empty() || run.has_quiet();
   return in_run || !scenario.faults().empty() || !scenario.workload().timeout().empty() ||
-         scenario.traces().has_exporter() || AsksForTiers(scenario);
+         scenario.traces().has_exporter() || !scenario.traces().tiers().empty();
+}
+
+// Such times were chosen for a storm of 10 s and for timers that suit the network.
+bool HasTimesOfItsOwn(const Scenario& scenario) { return GivesTimes(scenario) || scenario.swarm().tiers(); }
+
+// A scenario's own times and expectations were not chosen for lossy links, or for other components in its tiers.
+bool AllowsRareSettings(const Scenario& scenario) {
+  faultline::scenarios::Expect expect = scenario.expect();
+  expect.clear_pooled();
+  return !scenario.swarm().explore() && !GivesTimes(scenario) && expect.ByteSizeLong() == 0;
 }
 
 // Asks for tiers in a fifth of the seeds, if the scenario leaves the load and all times open. Such a run takes
@@ -143,6 +153,7 @@ class Swarm {
         chooser_(seed),
         protocol_(protocol),
         scales_(!protocol.is_compared && !HasTimesOfItsOwn(scenario_)),
+        draws_rare_settings_(!protocol.is_compared && AllowsRareSettings(base)),
         features_(protocol.is_compared || AsksForTiers(scenario_) ? SwarmFeatures{} : SwarmFeatures::Of(seed)) {}
 
   Scenario Draw() {
@@ -150,9 +161,11 @@ class Swarm {
     DrawCluster();
     if (overloads_link_ && given_.swarm().explore() && !given_.swarm().tiers()) return AsGiven();
     ChooseLoad();
+    if (MayChangeLinks()) DrawRareLinks(chooser_, delay_, scenario_);
     DrawStorm();
     if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
     if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
+    if (draws_rare_settings_) DrawRareSettings(chooser_, given_, scenario_);
     DrawRun();
     if (scenario_.has_traces() && !protocol_.is_compared) {
       DrawStormWithApplications(chooser_, Conditions(), given_, scenario_);
@@ -171,6 +184,13 @@ class Swarm {
     Scenario scenario = given_;
     scenario.clear_swarm();
     return scenario;
+  }
+
+  // The rules that need a calm start also need perfect links.
+  [[nodiscard]] bool MayChangeLinks() const {
+    const faultline::scenarios::Cluster& given = given_.cluster();
+    const bool gives_links = given.has_network() || given.has_clients() || given.has_exports();
+    return draws_rare_settings_ && !gives_links && !features_.Has(SwarmFeature::kCalmStart);
   }
 
   void DrawCluster();
@@ -204,6 +224,7 @@ class Swarm {
   core::Seeded chooser_;
   const SwarmProtocol& protocol_;
   const bool scales_;  // the storm and the timers may have any length
+  const bool draws_rare_settings_;
   const SwarmFeatures features_;
   bool has_tiers_ = false;
   bool overloads_link_ = false;
@@ -357,7 +378,7 @@ Duration DrawDelay(Stream& draw, Duration low, Duration high, std::int64_t speed
   return std::max(low, (draw.Chance(75) ? draw.Length(high / 10, high) : draw.Length(low, high / 10)) / speedup);
 }
 
-// The baseline network only delays packets. Loss and other failures are left to the faults.
+// The baseline network only delays packets. Loss and other failures are left to the faults, and to DrawRareLinks.
 void Swarm::DrawNetwork(faultline::scenarios::Link& link, std::int64_t speedup) {
   Stream draw = Of("network");
   delay_ = DrawDelay(draw, 100us, 30ms, speedup);
@@ -562,7 +583,8 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   if (traces.exporter().regional() && traces.tiers().empty() && !scenario_.swarm().tiers())
     SpareRegions(given_, scenario_);
   if (!scenario_.swarm().tiers() || !traces.tiers().empty()) return;
-  DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
+  const TierConditions conditions = DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
+  if (draws_rare_settings_) DrawRareTierSettings(chooser_, conditions, scenario_);
   traces.mutable_exporter()->MergeFrom(given_.traces().exporter());
   // Some region has no node of the first tier.
   if (std::cmp_less(std::max(traces.tiers(0).nodes(), 1U), scenario_.cluster().regions_size()))
@@ -641,6 +663,8 @@ StormConditions Swarm::Conditions() const {
   for (const auto& one : scenario_.cluster().config()) config.push_back({one.key(), one.value()});
   conditions.can_remove = protocol_.can_remove && protocol_.can_remove(scenario_.cluster().nodes(), config);
   conditions.features = features_;
+  // A new disk loses the spans that only the old one had.
+  conditions.members_rejoin = protocol_.members_rejoin && given_.expect().max_dropped().empty();
   return conditions;
 }
 

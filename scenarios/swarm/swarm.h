@@ -38,6 +38,7 @@ struct SwarmProtocol {
   bool is_compared = false;  // other protocols get the same cluster and storm, so neither may depend on this one
   // Whether an operator can remove a member.
   std::function<bool(std::uint32_t nodes, const std::vector<core::Parameter>& config)> can_remove{};
+  bool members_rejoin = false;  // a member that gets a new disk returns by itself, since no leader adds members
 };
 
 // `base.swarm` must be set, and is cleared in the result.

@@ -33,7 +33,12 @@ class Applications {
     }
     if (draw_.Chance(15) && scenario_.traces().generated().services() > 1) {
       const char* const mode = draw_.OneOf(std::array{"strip", "truncate", "parent", "tracestate"});
-      SetFaultParameter("mode", mode, AddRecurring("header_damage", "application"));
+      Fault& damage = AddRecurring("header_damage", "application");
+      SetFaultParameter("mode", mode, damage);
+      if (Stream part(chooser, "partial damage"); part.Chance(25)) {
+        SetFaultParameter("chance", "50%", damage);
+        SetFaultParameter("direction", part.OneOf(std::array{"in", "out"}), damage);
+      }
     }
     TightenSkew();
     if (draw_.Chance(35) && may_lose) DrawRestarts();

@@ -123,6 +123,7 @@ class Storm {
     if (!Holds(SwarmFeature::kCalmStart)) DrawCopiesOfOneType();
     DrawBlackout();
     DrawReplacement();
+    DrawNewDisks();
   }
 
   // Other drawn faults hit an application only if it happens to be their trigger, and seldom hit the links of a tier.
@@ -185,6 +186,9 @@ class Storm {
       if (is_plain && parameter.form != Form::kDuration && parameter.form != Form::kCount) continue;
       Stream value = Of(part + " " + std::string(parameter.name));
       if (parameter.form == Form::kMessage) DrawMessage(value, fault);
+      // A fault of one link is milder, so the kinds on which the search relies seldom get it.
+      if (parameter.form == Form::kPlace && target == nullptr && value.Chance(usage.kind.empty() ? 10 : 2))
+        SetFaultParameter(parameter.name, "any", fault);
       if (parameter.swarm.empty()) continue;
       SetFaultParameter(parameter.name, DrawValue(parameter, RangeOf(kind, parameter), value), fault);
     }
@@ -328,6 +332,30 @@ class Storm {
       fault.set_lasts(core::FormatDuration(lasts));
       fault.add_targets(member);
       at += lasts;
+    }
+  }
+
+  // Where members do not vote, an operator only replaces lost disks, and the others then transfer their state. The disk
+  // budget chooses the victims. In a further round, a node may lose its disk during that transfer.
+  void DrawNewDisks() {
+    Stream draw = Of("new disks");
+    if (!conditions_.members_rejoin || !draw.Chance(15) || !Allows("wipe") || !Allows("add_member")) return;
+    // A failure detector has no quorum and no callers' data, so the default budget would protect every disk.
+    const bool only_detects = std::ranges::count(conditions_.names.facts, "MemberDeclaredDead") > 0 &&
+                              !scenario_.has_traces() && scenario_.cluster().disk().budget().empty();
+    if (only_detects) scenario_.mutable_cluster()->mutable_disk()->set_budget("unrestricted");
+    const Duration storm = conditions_.storm;
+    Duration at = draw.Length(storm / 4, storm / 2);
+    if (Holds(SwarmFeature::kCalmStart)) at = storm / 2;
+    for (std::uint64_t rounds = 1 + draw(3); rounds > 0; --rounds) {
+      for (const std::string_view kind : {"wipe", "add_member"}) {
+        const Duration lasts = draw.Length(storm / 200, storm / 12);
+        Fault& fault = Add(kind);
+        fault.set_at(core::FormatDuration(at));
+        fault.set_lasts(core::FormatDuration(lasts));
+        fault.add_targets(only_detects && kind == "wipe" ? "any" : "all");
+        at += lasts;
+      }
     }
   }
 

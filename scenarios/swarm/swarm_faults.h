@@ -19,6 +19,7 @@ struct StormConditions {
   std::optional<std::uint32_t> spare_drift{};
   bool can_remove = false;  // an operator can remove a member
   SwarmFeatures features{};
+  bool members_rejoin = false;  // an operator can replace a member by giving it a new disk
 };
 
 // Appends to the scenario's faults. The rest of the scenario must have been drawn.

@@ -254,13 +254,14 @@ std::string SettleFor(const faultline::scenarios::Scenario& scenario) {
 
 }  // namespace
 
-void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario) {
+TierConditions DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario) {
   const TierConditions conditions = DrawTierConditions(draw, timeout, scenario);
   TierDrawer(draw, conditions, has_log, scenario).Draw();
   DrawTierFaults(draw, conditions, scenario);
   if (scenario.run().core().empty() && !CanBypassSilentBackend(scenario.traces()))
     scenario.mutable_run()->set_core("all");
   if (scenario.run().settle().empty()) scenario.mutable_run()->set_settle(SettleFor(scenario));
+  return conditions;
 }
 
 }  // namespace scenarios

@@ -4,11 +4,13 @@
 
 #include "scenarios/scenario.pb.h"
 #include "scenarios/swarm/swarm_stream.h"
+#include "scenarios/swarm/swarm_tier_faults.h"
 
 namespace scenarios {
 
 // `timeout` is long enough for an export to the backend. `has_log`: assemblers can agree through the backend.
 // May add faults of its own, and may exclude all others through `swarm.without`.
-void DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario);
+// Returns the limit on faults and the promises that were drawn with them.
+TierConditions DrawTiers(Stream draw, core::Duration timeout, bool has_log, faultline::scenarios::Scenario& scenario);
 
 }  // namespace scenarios

@@ -37,7 +37,8 @@ const FaultKind misdirected_write{
     .summary =
         "durable records overwrite others; their positions reveal it at the next start; effects: writes misdirected",
     .targets = "any",
-    .parameters = {{"writes", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000", "1"}},
+    .parameters = {{"writes", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000",
+                    "1..3"}},
     .begin = Begin,
     .end = End,
     .traits = {.disk = FaultTraits::Disk::kDamaged, .not_for_programs = kNoDamageToFiles}};

@@ -22,7 +22,7 @@ const FaultKind phantom_write{
         "acknowledged records were never written; the sync number or the watermark reveals it; effects: records lost",
     .targets = "any",
     .parameters = {{"records", Form::kCount, "1", "number per victim, applied when the window begins", "0..1000",
-                    "1..2"}},
+                    "1..3"}},
     .begin = Begin,
     .end = End,
     .traits = {.disk = FaultTraits::Disk::kDamaged, .not_for_programs = kNoDamageToFiles}};

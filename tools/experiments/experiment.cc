@@ -127,6 +127,9 @@ scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t
   const auto can_remove = [&protocol, plan_of](std::uint32_t size, const std::vector<core::Parameter>& config) {
     return protocol.refuses && protocol.refuses(plan_of(size, config), core::Order::Kind::kRemove).empty();
   };
+  const auto accepts = [&](core::Order::Kind kind) {
+    return protocol.refuses && protocol.refuses(plan_of(nodes, {}), kind).empty();
+  };
   return {protocol.draw_config,
           needs,
           HasLog(protocol),
@@ -134,7 +137,8 @@ scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t
           {protocol.of_clients.facts, protocol.of_clients.messages, protocol.of_clients.states},
           {protocol.of_collectors.facts, protocol.of_collectors.messages, protocol.of_collectors.states},
           false,
-          can_remove};
+          can_remove,
+          accepts(core::Order::Kind::kAdd) && !accepts(core::Order::Kind::kTransfer)};
 }
 
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
