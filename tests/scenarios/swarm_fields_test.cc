@@ -194,7 +194,8 @@ TEST(SwarmFields, EachIsDrawnOrListedWithItsReason) {
   Names listed;
   for (const Undrawn& row : kUndrawn) {
     EXPECT_FALSE(row.reason.empty()) << row.names;
-    listed.merge(Names(absl::StrSplit(std::string(row.names), ' ')));
+    const std::vector<std::string> names = absl::StrSplit(std::string(row.names), ' ');
+    listed.insert(names.begin(), names.end());
   }
   const Names undrawn = UndrawnBeside(drawn);
   EXPECT_THAT(Without(undrawn, listed), testing::IsEmpty()) << "draw these in scenarios/swarm/, or list them";
