@@ -1,6 +1,6 @@
 // Settings that a swarm draws in a few seeds each, so that a campaign reaches their code.
 //
-// Many such settings weaken what a run can show: with a little loss, for example, a leader may rightly be deposed. So
+// Many such settings turn some invariants off: with a little loss, for example, a leader may rightly be deposed. So
 // they are rare. Each has a stream of its own, and a seed that draws none of them runs as it would without them.
 #pragma once
 
