@@ -6,6 +6,7 @@
 #include "invariants/ranges.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/account_facts.h"
+#include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/service_facts.h"
@@ -46,7 +47,8 @@ std::string WhySilent(FactTag tag, std::string_view name) {
     return "the protocol, as it is configured, does not promise it";
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag)) return "there are no clients";
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned>(tag)) return "no client records its operations";
-  if (Holds(kTagsOf<facts::OfWitness>, tag)) return "the run has no simulated collectors";
+  if (Holds(kTagsOf<facts::OfWitness>, tag) || Holds(kTagsOf<facts::OfEvidence>, tag))
+    return "the run has no simulated collectors";
   if (Holds(kTagsOf<facts::OfTiers>, tag)) return "the run has no simulated tiers";
   if (IsOf<facts::SpansAudited>(tag)) return "no program makes its own spans";
   if (IsOf<facts::WorkloadChosen>(tag)) return "it belongs to another workload.model";

@@ -6,8 +6,10 @@
 #include <chrono>
 #include <cstdint>
 #include <string>
+#include <variant>
 
 #include "invariants/invariant.h"
+#include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 
 namespace invariants::configured_waits {
@@ -24,16 +26,35 @@ constexpr std::array kWaits{"to end a span",
                             "to release a grouped trace",
                             "to decide about a trace"};
 
+// By facts::DecisionTimed::Wait.
+struct DecisionWait {
+  const char *since, *setting;
+};
+constexpr std::array kDecisionWaits{
+    DecisionWait{" got a span of it", "quiet"}, DecisionWait{" got its first span", "timeout"},
+    DecisionWait{" got its first span", "a parent or a span's end was missing, and timeout"},
+    DecisionWait{" asked its peers", "one had not answered, and fetch_timeout"}};
+
 struct ConfiguredWaits {
   static constexpr Traits kTraits = kBackstop;
   static constexpr std::string_view kNoOccasion = "no exporter or processor waited";
   static constexpr std::chrono::microseconds kRounding{1};  // of a drifting clock
+  using OptionalFacts = std::variant<facts::DecisionTimed>;
 
   static Ruling On(core::NodeId node, const facts::WaitEnded& f) {
     if (f.waited + kRounding >= f.least) return Ruling::Fine();
     const auto kind = static_cast<std::uint32_t>(f.kind);
     return Ruling::Broken(core::Texts(node, " waited ", f.waited, " ", kWaits.at(kind), ", but had to wait ", f.least),
                           ViolationKind(2 * kind));
+  }
+
+  static Ruling On(core::NodeId node, const facts::DecisionTimed& f) {
+    if (f.waited + kRounding >= f.least) return Ruling::Fine();
+    const auto wait = static_cast<std::uint32_t>(f.wait);
+    const auto& [since, setting] = kDecisionWaits.at(wait);
+    return Ruling::Broken(core::Texts(node, " decided about the trace ", f.trace, " only ", f.waited, " after ",
+                                      f.holder, since, ", but ", setting, " is ", f.least),
+                          ViolationKind(2 * kWaits.size() + wait));
   }
 
   static Ruling On(core::NodeId node, const facts::WaitContinues& f) {

@@ -1,9 +1,10 @@
-// AssemblerAccount: when and how one assembler must decide (docs/development/collector.md). Its spans are on disk, so
-// the account outlives the process.
+// AssemblerAccount: the arrivals, fetches and decisions of one assembler (docs/development/collector.md).
+// AssembledTraces judges each decision. The spans are on disk, so the account outlives the process.
 #pragma once
 
 #include <algorithm>
 #include <utility>
+#include <vector>
 
 #include "protocols/core/queue.h"
 #include "tools/witness/tier_traces.h"
@@ -17,6 +18,25 @@ class AssemblerAccount {
   // A restart begins every wait again.
   void Restart() { unfetched_.clear(); }
 
+  void BeginStep(const Moment& moment) {
+    const Step& step = moment.step;
+    tier_->assembled().BeginStep(moment);
+    if (step.cause != Step::Cause::kExport || !step.refusals.empty()) return;
+    // justified-loss and sampling-policy check the spans that the receiver or a sampler discards.
+    discarded_.clear();
+    moment.ForEachClaim([&]<class F>(const F& f) {
+      if constexpr (std::is_same_v<F, facts::SpanDiscarded>) {
+        if (f.reason == DiscardReason::kRejected || f.reason == DiscardReason::kSampledOut)
+          discarded_.push_back(f.content);
+      }
+    });
+    std::ranges::sort(discarded_);
+    for (const tracing::SpanSummary& span : step.request.batch.spans()) {
+      if (!std::ranges::binary_search(discarded_, span.content))
+        tier_->assembled().Arrive(span, tier_->Read(span.content), moment);
+    }
+  }
+
   void Add(const facts::ProcessorChanged& f, const Moment& moment) {
     tier_->Enter(f);
     if (f.change != facts::ProcessorChanged::Change::kUndecided) return;
@@ -27,31 +47,28 @@ class AssemblerAccount {
   }
 
   void On(const facts::TraceFetched& f, const Moment& moment) {
-    EndWait(f.trace, std::min(config_->quiet, config_->timeout), moment);
+    tier_->assembled().Fetch(f.trace, moment);
+    if (const Trace* const trace = EndWait(f.trace))
+      moment.TellEnded(WaitKind::kDecision, trace->first_span, std::min(config_->quiet, config_->timeout));
   }
 
   void On(const facts::TraceFinalized& f, const Moment& moment) {
-    const bool timed_out = f.verdict == facts::TraceVerdict::kTimedOut || f.verdict == facts::TraceVerdict::kUnknown;
-    const Duration least = timed_out ? config_->timeout : config_->quiet;
-    EndWait(f.trace, f.name.decider == moment.node() ? least : Duration{}, moment);
-    last_ = f;
+    EndWait(f.trace);
+    if (f.name.decider == moment.node()) tier_->assembled().Decide(f, moment);
   }
 
-  // Compares a decision with the policies, if the decider had all spans that have reached the tier. A trace with the
-  // verdict `unknown` must be kept instead, since a silent peer may hold a wanted span.
   void Decide(const facts::TraceDecided& f, const Moment& moment) {
-    if (last_.verdict == facts::TraceVerdict::kUnknown)
-      return moment.Tell(facts::DecisionSeen{f.trace, f.keep, true, last_.spans});
     if (!f.keep) tier_->DroppedByAssembler(f.trace);
-    const Gathered* const all = tier_->AllOf(f.trace);
-    if (all == nullptr || all->spans != last_.spans) return;
-    const bool is_adjusted =
-        config_->adjust_clocks && last_.verdict == facts::TraceVerdict::kComplete && config_->policies.latency;
-    Gathered spans = *all;
-    if (is_adjusted) spans.end = 0;  // the corrected latency is unknown
-    const Truth wanted = tier_->oracle().Evaluate({f.trace, spans}).wanted();
-    if (wanted == Truth::kYes || (wanted == Truth::kNo && !is_adjusted))
-      moment.Tell(facts::DecisionSeen{f.trace, f.keep, wanted == Truth::kYes, spans.spans});
+    tier_->assembled().Apply(f, moment);
+  }
+
+  // A proposal counts even if another one wins.
+  void SeeProposals(const Moment& moment) {
+    for (const auto& [to, message] : moment.step.exports) {
+      if (!tracing::HasDecisions(message->batch)) continue;
+      for (const tracing::Decision& d : tracing::DecodeDecisions(message->batch))
+        tier_->assembled().Decide({collector::ToFact(d.trace), d.verdict, d.spans, d.name}, moment);
+    }
   }
 
   // A trace must be fetched after `timeout`. It may also wait for the open round of fetches, and for the pause after
@@ -71,18 +88,19 @@ class AssemblerAccount {
     bool is_fetched{};
   };
 
-  void EndWait(const facts::TraceId& id, Duration least, const Moment& moment) {
+  // Null if no span of the trace has waited here.
+  const Trace* EndWait(const facts::TraceId& id) {
     Trace* const trace = traces_.Find(core::FingerprintOf(id));
-    if (trace == nullptr || trace->first_span == kNever) return;
+    if (trace == nullptr || trace->first_span == kNever) return nullptr;
     trace->is_fetched = true;
-    moment.TellEnded(WaitKind::kDecision, trace->first_span, least);
+    return trace;
   }
 
   const tiers::AssembleConfig* config_;
   TierTraces* tier_;
   invariants::RecentMap<Trace> traces_;
   core::Queue<std::pair<core::Fingerprint, LocalTime>> unfetched_;  // on the punctual clock
-  facts::TraceFinalized last_;
+  std::vector<core::Fingerprint> discarded_;                        // in this step
 };
 
 }  // namespace tools::witness

@@ -40,10 +40,12 @@ class CollectorAccount {
     admission_.BeginStep(moment);
     for (ReceiverStates& receivers : receivers_) receivers.Read(moment);
     if (step.cause == Step::Cause::kExport && traces_ != nullptr) traces_->Receive(step.request.batch);
+    if (assembler_) assembler_->BeginStep(moment);
     if (const Answer answer = Answer::In(step); answer.sequence != 0) {
       for (QueueAccount& queue : queues_) queue.Receive(answer, moment);
     }
     moment.ForEachClaim([&](const auto& f) { On(f, moment); });
+    if (assembler_) assembler_->SeeProposals(moment);
     admission_.EndStep(moment);
     journal_.EndStep(moment);
     if (!step.is_killed) AwaitWork(moment);

@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include "invariants/invariant.h"
+#include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "tools/witness/step.h"
 
@@ -17,6 +18,9 @@ using facts::LossGround;
 using facts::WaitKind;
 using Amount = facts::AmountSeen::Kind;
 using Ground = LossGround::Kind;
+
+// All facts that a panel must list for the witness, in this order.
+using Told = core::JoinVariants<Supplied, facts::OfEvidence>;
 
 inline constexpr LocalTime kNever = LocalTime::max();
 
@@ -42,6 +46,8 @@ struct Moment {
     if constexpr (core::AlternativeOf<F, facts::OfExporters>) {
       constexpr std::size_t kFirst = std::variant_size_v<Supplied> - std::variant_size_v<facts::OfExporters>;
       panel.OnSupplied(node(), kFirst + facts::OfExporters(F{}).index(), &fact);
+    } else if constexpr (core::AlternativeOf<F, facts::OfEvidence>) {
+      panel.OnSupplied(node(), std::variant_size_v<Supplied> + facts::OfEvidence(F{}).index(), &fact);
     } else {
       constexpr std::size_t kIndex = facts::OfWitness(F{}).index();
       panel.OnSupplied(node(), kIndex, &fact);

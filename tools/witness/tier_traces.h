@@ -6,11 +6,13 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <memory>
 #include <set>
 
 #include "invariants/recent_map.h"
 #include "protocols/tracing/span_ref.h"
 #include "sim/counts.h"
+#include "tools/witness/assembled_traces.h"
 #include "tools/witness/policy_oracle.h"
 
 namespace tools::witness {
@@ -18,12 +20,14 @@ namespace tools::witness {
 class TierTraces {
  public:
   // `late`: how many further traces may begin before the last span of a trace arrives.
-  TierTraces(const tiers::Tier& tier, std::size_t late) : oracle_(tier), assembles_(tier.assemble.has_value()) {
+  TierTraces(const tiers::Tier& tier, std::size_t late) : oracle_(tier) {
     constexpr std::size_t kMostKept = 1 << 20;
     traces_.kept = std::clamp(late, traces_.kept, kMostKept);
+    if (tier.assemble) assembled_ = std::make_unique<AssembledTraces>(tier, oracle_);
   }
 
   [[nodiscard]] const PolicyOracle& oracle() const { return oracle_; }
+  AssembledTraces& assembled() { return *assembled_; }  // only if the tier assembles
 
   void Receive(const tracing::Batch& batch) {
     constexpr std::uint64_t kMostFraming = 15;  // the tags and lengths of a resource, a scope and a span
@@ -51,7 +55,7 @@ class TierTraces {
     const Gathered read = span != nullptr ? span->read : Gathered{.is_unknown = true};
     if (span != nullptr && std::exchange(span->has_entered, true)) return read;
     const core::Fingerprint key = core::FingerprintOf(f.trace);
-    Trace* const trace = assembles_ ? traces_.TryEmplace(key).first : traces_.Find(key);
+    Trace* const trace = assembled_ ? traces_.TryEmplace(key).first : traces_.Find(key);
     if (trace == nullptr) return read;
     oracle_.Add(read, trace->spans);
     if (!trace->was_unwanted) return read;
@@ -63,10 +67,10 @@ class TierTraces {
     return read;
   }
 
-  // All spans of the trace that have reached the tier. Null: the trace or some of its spans may be forgotten.
-  const Gathered* AllOf(const facts::TraceId& id) {
-    const Trace* const trace = traces_.Find(core::FingerprintOf(id));
-    return trace != nullptr && spans_.older.empty() ? &trace->spans : nullptr;
+  // What the policies can see of a received span.
+  Gathered Read(const core::Fingerprint& content) {
+    const Span* const span = spans_.Find(content);
+    return span != nullptr ? span->read : Gathered{.is_unknown = true};
   }
 
   void DroppedBySampler(const facts::TraceId& id, const Gathered& spans) {
@@ -103,7 +107,7 @@ class TierTraces {
   }
 
   PolicyOracle oracle_;
-  bool assembles_;
+  std::unique_ptr<AssembledTraces> assembled_;
   DecodedExport decoded_;
   invariants::RecentMap<Span> spans_;
   invariants::RecentMap<Trace, 2 * invariants::kRecentKeys> traces_;  // a late span comes long after its trace began

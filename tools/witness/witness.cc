@@ -7,11 +7,14 @@
 
 #include "protocols/collector/tiers/messages.h"
 #include "protocols/core/check.h"
+#include "protocols/machines/span_store.h"
+#include "protocols/replication/replica.h"
 #include "tools/witness/collector_account.h"
 #include "tools/witness/export_attempts.h"
 #include "tools/witness/sdk_account.h"
 #include "tools/witness/service_account.h"
 #include "tools/witness/stored_spans.h"
+#include "tools/witness/tier_repeats.h"
 
 namespace tools::witness {
 namespace {
@@ -78,6 +81,7 @@ class Witness::Accounts {
       TierTraces* const traces =
           tier.tail_sampling || tier.assemble ? &tier_traces_.emplace_back(tier, TracesOfLateSpan(traffic)) : nullptr;
       for (std::uint32_t member = 0; member < tier.nodes.count; ++member) collectors_.emplace_back(tier, traces);
+      repeats_of_.insert(repeats_of_.end(), tier.nodes.count, &tier_repeats_.emplace_back(tier));
     }
   }
 
@@ -88,6 +92,7 @@ class Witness::Accounts {
     const Moment moment = timetables_[place].Enter(step, panel);
     if (place >= traffic_.tiers.nodes) return JudgeApplication(place - traffic_.tiers.nodes, moment);
     collectors_[place].Judge(moment);
+    repeats_of_[place]->Judge(moment);
     // A damaged span may be sampled out for its damage, and then never reach a store.
     if (step.cause == Step::Cause::kExport && collectors_[place].samples_by_content())
       stored_.Judge(step.request.batch, moment);
@@ -105,9 +110,23 @@ class Witness::Accounts {
  private:
   // The cluster stores an export as one value, without reading or changing its bytes.
   void JudgeBackend(const Moment& moment) {
-    if (moment.step.refusals.empty()) stored_.Judge(moment.step.request.batch, moment);
+    if (moment.step.refusals.empty()) {
+      stored_.Judge(moment.step.request.batch, moment);
+      moment.Tell(ArrivalOf(moment.step));
+    }
     for (const auto& [to, refusal] : moment.step.refusals)
       moment.Tell(facts::RefusalSeen{refusal->permanent, GroundOfInjected(*refusal, moment.step)});
+  }
+
+  // Names the export as the protocols do. Each connection of a tier's collector is a client of its own (collector.h).
+  [[nodiscard]] facts::ExportArrived ArrivalOf(const Step& step) const {
+    constexpr std::uint32_t kNextConnection = 1'000'000;
+    const auto& [sequence, batch] = step.request;
+    const bool is_of_tier = core::Number(step.from) - backend_ < traffic_.tiers.nodes;
+    const auto connection = static_cast<std::uint32_t>(is_of_tier ? sequence % tiers::kConnections : 0);
+    const core::RequestId id{core::ClientId{connection * kNextConnection + core::Number(step.from)}, sequence};
+    return {replication::FingerprintOf(replication::Proposal<machines::SpanStore>{id, {}, batch}),
+            machines::SpanStore::Subject(batch)};
   }
 
   void JudgeApplication(std::uint32_t number, const Moment& moment) {
@@ -145,6 +164,8 @@ class Witness::Accounts {
   std::vector<ApplicationAccount> applications_;
   std::deque<TierTraces> tier_traces_;
   std::vector<CollectorAccount> collectors_;
+  std::deque<TierRepeats> tier_repeats_;
+  std::vector<TierRepeats*> repeats_of_;  // by collector
 };
 
 Witness::Witness(const collector::Traffic& traffic, const collector::Assignment& assignment, std::uint32_t backend)
