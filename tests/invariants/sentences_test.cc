@@ -11,6 +11,7 @@
 #include "invariants/coordination/coordination_view.h"
 #include "invariants/invariant.h"
 #include "invariants/workloads/workload.h"
+#include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/paxos_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/update_facts.h"
@@ -138,6 +139,28 @@ TEST(Sentences, OfCallTreeBeginWithTheirNode) {
   EXPECT_THAT(After("call-tree", facts::CallServed{1}, facts::CallServed{2}, facts::SpanDecoded{{}, 1, {{0, 1}}},
                     facts::SpanDecoded{{}, 2, {{0, 1}}}),
               StartsWith("n0 "));
+}
+
+TEST(Sentences, AnEarlyDecisionNamesTheHolderOfTheSpanAndTheSetting) {
+  using enum facts::DecisionTimed::Wait;
+  const auto after = [](facts::DecisionTimed::Wait wait, core::Duration waited) {
+    return After("configured-waits", facts::DecisionTimed{wait, {0, 1}, core::NodeId{4}, waited, 2s});
+  };
+  EXPECT_EQ(after(kQuiet, 2s), "");
+  EXPECT_THAT(after(kQuiet, 1s), HasSubstr("after n4 got a span of it, but quiet is 2"));
+  EXPECT_THAT(after(kMissingSpan, 1s), HasSubstr("was missing, and timeout is 2"));
+  EXPECT_THAT(after(kSilentPeer, 1s), HasSubstr("fetch_timeout is 2"));
+}
+
+TEST(Sentences, ARepeatNamesItsCounts) {
+  EXPECT_EQ(After("justified-repeats", facts::SpanSent{{1, 1}, 1, 2, 2}), "");
+  EXPECT_THAT(After("justified-repeats", facts::SpanSent{{1, 1}, 1, 2, 1}), HasSubstr("once and sent it 2 times"));
+  const facts::ExportArrived arrived{{1, 1}, {2, 2}};
+  const facts::UpdateIssued issued{{}, {2, 2}};
+  EXPECT_THAT(After("justified-repeats", facts::ExecutionsBounded{1}, arrived, issued, issued),
+              HasSubstr("reached the cluster once, but was executed 2 times"));
+  EXPECT_EQ(After("justified-repeats", facts::ExecutionsBounded{2}, arrived, issued, issued), "");
+  EXPECT_EQ(After("justified-repeats", arrived, issued, issued), "");
 }
 
 TEST(Sentences, ANegativeCounterExceedsNoSum) {

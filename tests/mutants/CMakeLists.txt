@@ -4,7 +4,7 @@ add_subdirectory(consistency)
 add_subdirectory(values)
 
 # Nearly all scenarios that patches name use clients, and a mutant compiles in half the time without support for
-# collectors. A mutant that patches a collector's source always gets that support.
+# collectors. A mutant that patches a collector's source, or is hunted in tier_swarm, always gets that support.
 option(FAULTLINE_MUTANTS_OF_COLLECTORS "Mutants of protocols can carry collectors too" OFF)
 
 # The code that all hunters share, compiled once. It omits the bindings, which would link in the unpatched protocol.
@@ -37,7 +37,9 @@ function(faultline_mutant header name planted)
   set(BINDING ${BINDING_OF_${protocol}})
   set(WITHOUT_COLLECTORS "")
   set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted_with_collectors.cc)
-  if(BINDING MATCHES "NodeOf" AND NOT FAULTLINE_MUTANTS_OF_COLLECTORS AND NOT "${ARGN}" MATCHES "/protocols/(collector|tracing)/")
+  file(STRINGS ${patch} in_tiers REGEX "^Hunts: .*tier_swarm")
+  if(BINDING MATCHES "NodeOf" AND NOT FAULTLINE_MUTANTS_OF_COLLECTORS AND NOT in_tiers
+     AND NOT "${ARGN}" MATCHES "/protocols/(collector|tracing)/")
     set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc)
     set(WITHOUT_COLLECTORS "
 template <>

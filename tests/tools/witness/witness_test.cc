@@ -331,6 +331,28 @@ TEST_F(Witness, JudgesWhenAndHowLongADecisionIsMade) {
               HasSubstr("but its policies keep"));
 }
 
+// Each trace is quiet for long enough, but a slow parent is still missing.
+TEST_F(Witness, LateSpansExcuseNoEarlyDecision) {
+  EXPECT_THAT(Deviating(kWaits,
+                        "generated { slow: '50%' slow_work: '3s' } exporter { schedule_delay: '100ms' } tiers { name: "
+                        "'a' assemble { late_spans: true quiet: '500ms' timeout: '<2|1>s' } }"),
+              HasSubstr("got its first span, but timeout is 2.0"));
+}
+
+TEST_F(Witness, ARetryBeforeTheTimeoutRepeatsItsSpansWithoutACause) {
+  EXPECT_THAT(InTier("justified-repeats",
+                     "exporters { timeout: '<5|1>s' retry_on_failure { initial_interval: '100ms' } }", kSilent),
+              HasSubstr("has received it once and sent it 2 times"));
+}
+
+TEST_F(Witness, SeesTheExecutionsOfEachProtocol) {
+  Write("calm.txtpb",
+        "traces { generated { services: 3 } } run { duration: '5s' } expect { holds: 'justified-repeats' }");
+  for (const std::string protocol : {"raft", "multi_paxos", "zab", "gossip", "causal_broadcast", "virtual_synchrony"}) {
+    Exits(0, "run calm.txtpb --protocol " + protocol);
+  }
+}
+
 TEST_F(Witness, EvaluatesEachKindOfPolicy) {
   for (const std::string policy :
        {"'probabilistic' sampling_percentage: '<50|0>'", "'latency' threshold_ms: <3|4>",
