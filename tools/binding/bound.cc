@@ -219,7 +219,7 @@ facts::ExecutionsBounded ExecutionsOf(const sim::Plan& plan) {
   const auto duplicates = [](const auto& fault) { return fault.kind == "packet_duplication"; };
   const bool has_fault =
       plan.windows ? std::ranges::any_of(*plan.windows, duplicates) : std::ranges::any_of(plan.faults, duplicates);
-  const bool may_duplicate = !plan.exporter.tcp && (has_fault || plan.peer.duplicate != sim::Ratio{});
+  const bool may_duplicate = has_fault || plan.peer.duplicate != sim::Ratio{};
   return {may_duplicate && !plan.needs.exchanges_updates ? 2U : 1U};
 }
 

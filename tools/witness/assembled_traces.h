@@ -1,4 +1,4 @@
-// AssembledTraces: when each span reached each assembler of a tier, and what follows for a decision about its trace.
+// AssembledTraces: the arrivals of spans at the assemblers of one tier, and their consequences for each decision.
 //
 // An arrival is an export that the network delivered and the assembler acknowledged. A decision counts when it first
 // shows: as a proposal on the wire, or as the decider's own final decision. The decider must know each span that

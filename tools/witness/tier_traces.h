@@ -67,7 +67,7 @@ class TierTraces {
     return read;
   }
 
-  // What the policies can see of a received span.
+  // The fields of a received span that the policies read.
   Gathered Read(const core::Fingerprint& content) {
     const Span* const span = spans_.Find(content);
     return span != nullptr ? span->read : Gathered{.is_unknown = true};
