@@ -41,6 +41,8 @@ class TierDrawer {
       if (MayHoldInMemory() && draw_.Chance(45)) DrawBatch(tier, bound);
       const bool has_deadline = IsPunctual() || (Has(TierFaults::kRestarts) && tier.tail_sampling().hand_over());
       if (!has_deadline && draw_.Chance(30)) DrawLimiter(tier);
+      // Each retry would fill the limiters that took their parts, so that all of them never have room at once.
+      if (bound.is_part) tier.clear_memory_limiter();
       const RequestBound offered = bound;
       bound = DrawTierExporter(draw_, conditions_, offered, tier, is_last ? nullptr : traces_.mutable_tiers(place + 1));
       if (place == 0 && archive != nullptr) DrawTierExporter(draw_, conditions_, offered, tier, archive);

@@ -42,6 +42,11 @@ class GivenLoads(unittest.TestCase):
     def test_gossip_confirms_the_writes_of_a_crowd_without_filling_a_link(self) -> None:
         self.assert_holds("gossip-gaps", 20, "run.max_events=40000")
 
+    def test_no_limiter_is_drawn_behind_a_balancer_that_repeats_whole_requests(self) -> None:
+        words = [PROGRAM, "run", "tier_swarm", "--protocol", "multi_paxos", "--seeds", "9201140..9201159"]
+        done = subprocess.run(words, capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stdout)
+
     def test_no_draw_runs_if_the_given_spans_fill_the_link(self) -> None:
         full = ("traces.generated.spans_per_second=300", "run.duration=3s")
         explored, typed = runs_of("thin-spans", 3, "--explore", *full), runs_of("thin-spans", 3, *full)
