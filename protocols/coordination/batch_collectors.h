@@ -22,6 +22,7 @@
 #include "protocols/coordination/party.h"
 #include "protocols/coordination/span_batches.h"
 #include "protocols/coordination/with_service.h"
+#include "protocols/core/facts/promise_facts.h"
 
 namespace batch_collectors::inline shipped {
 
@@ -50,6 +51,11 @@ struct Config : coordination::PartySettings {
   core::Duration RecoveryTimeout() const { return Election() + wait + vote_timeout + 4 * retry; }
   core::Needs Needs() const {
     return NeedsFor(2 * (Round() + retry)).AnswerWithin(vote_timeout / 2, "vote_timeout").Prompt();
+  }
+  // An export waits for its batch and not for the service's log, so a new epoch is no reason to refuse it.
+  template <class F>
+  void ForEachSilentFact(F&& f) const {
+    f(facts::RefusalsPromised{});
   }
 
   template <class Draw>

@@ -72,7 +72,7 @@ constexpr Assumption kKnownRecoveryTimeout{"known_recovery_timeout", "a protocol
 
 constexpr Assumption kNoTiers{"no_tiers", "a run without traces.tiers",
                               "Tiers send requests that carry no span, so the cluster is never known to be idle.",
-                              [](const Plan& plan) { return plan.tiers.empty(); }};
+                              [](const Plan& plan) { return plan.tiers.empty(); }, Assumption::Of::kKindOfRun};
 
 constexpr Assumption kSyncedDisks{"synced_disks", "cluster.disk.sync",
                                   "A node that forgets its promises is no correct member.",
@@ -165,7 +165,7 @@ constexpr Assumption kCallers{"callers", "workload.clients or traces",
 constexpr Assumption kDirectCallers{
     "direct_callers", "callers that ask the cluster, and not traces.tiers",
     "A tier's collector has many exports in flight at one node, so one slow sync fails them all.",
-    [](const Plan& plan) { return plan.tiers.empty(); }};
+    [](const Plan& plan) { return plan.tiers.empty(); }, Assumption::Of::kKindOfRun};
 
 constexpr Assumption kLightLossOfCallers{
     "light_loss_of_callers", "a loss of at most 2 % on the links of the callers",

@@ -7,6 +7,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
+#include "protocols/core/facts/witness_facts.h"
 #include "sim/liveness/time_bounds.h"
 
 namespace tools {
@@ -28,6 +29,7 @@ constexpr Assumption kNoModel = OfKind("no_model", "clients without workload.mod
 constexpr Assumption kLimitOnLosses = OfKind("limit_on_losses", "expect.max_dropped");
 constexpr Assumption kLimitOnSkew = OfKind("limit_on_skew", "expect.max_clock_skew");
 constexpr Assumption kCalls = OfKind("calls", "an application that calls another one");
+constexpr Assumption kTiers = OfKind("tiers", "traces.tiers");
 constexpr Assumption kDurableTier = OfKind("durable_tier", "a tier that is durable");
 constexpr Assumption kDecidingTier = OfKind("deciding_tier", "a tier that decides about traces");
 constexpr Assumption kReplicatingTier = OfKind("replicating_tier", "a tier with a replicated store");
@@ -78,6 +80,8 @@ void ExcludeUnusedComponents(const collector::Traffic& traffic, Excluder& exclud
   exclude.Unless<facts::ChildStarted>(traffic.generated.services >= 2, kCalls);
   exclude.Unless<facts::DeliveryPromised>(some_tier(&Tier::durable), kDurableTier);
   exclude.Unless<facts::TraceDecided>(some_tier(&Tier::decides), kDecidingTier);
+  exclude.Unless<facts::DecisionSeen>(some_tier(&Tier::decides), kDecidingTier);
+  exclude.Unless<facts::RouteSeen>(traffic.tiers.topology != nullptr, kTiers);
   exclude.Unless<facts::ReplicaStarted>(some_tier(&Tier::replicates), kReplicatingTier);
   exclude.Unless<facts::TraceFinalized>(some_tier(assembles), kAssemblingTier);
   exclude.Unless<facts::DecisionsCached>(some_tier(caches), kCachingTier);

@@ -25,6 +25,15 @@ List All(std::initializer_list<List> lists) {
   return all;
 }
 
+// A member passes an export on to its leader only once, but the network may deliver that packet twice.
+Bounds ExecutionsOf(const Plan& plan) {
+  const auto duplicates = [](const auto& fault) { return fault.kind == "packet_duplication"; };
+  const bool has_fault =
+      plan.windows ? std::ranges::any_of(*plan.windows, duplicates) : std::ranges::any_of(plan.faults, duplicates);
+  const bool may_duplicate = has_fault || plan.peer.duplicate != sim::Ratio{};
+  return facts::ExecutionsBounded{may_duplicate && !plan.needs.exchanges_updates ? 2U : 1U};
+}
+
 std::vector<Guarantee> Table() {
   using namespace sim;  // NOLINT(google-build-using-namespace): the table is a list of that namespace's assumptions
   const List steady{&kSteadyConfig, &kNoObstacle};
@@ -112,6 +121,8 @@ std::vector<Guarantee> Table() {
        .bounds = [](const Plan& plan) -> Bounds {
          return facts::PromptnessPromised{plan.patience, QueuedAnswerOf(plan)};
        }},
+      // A protocol that is not prompt may pass an export on again after a timeout of its own.
+      {.fact = TagOf<facts::ExecutionsBounded>(), .is_stated = is_prompt, .assumes = {}, .bounds = ExecutionsOf},
       {.fact = TagOf<facts::Timely>(), .is_stated = kIsStable, .assumes = timely},
       {.fact = TagOf<facts::Calm>(),
        .is_stated = kIsStable,

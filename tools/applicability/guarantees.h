@@ -9,16 +9,21 @@
 #include <vector>
 
 #include "invariants/invariant.h"
+#include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/promise_facts.h"
 #include "sim/liveness/assumptions.h"
 #include "sim/plan.h"
 
 namespace tools {
 
-using Bounds = std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::MinorityStops,
-                            facts::CatchUpPromised, facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget,
-                            facts::SpreadPromised, facts::OwnCopyRead, facts::DetectionPromised,
-                            facts::RecoveryPromised, facts::RefusalsPromised, facts::PromptnessPromised>;
+using Bounds =
+    std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::MinorityStops, facts::CatchUpPromised,
+                 facts::LeaderKept, facts::AnswersPromised, facts::MessageBudget, facts::SpreadPromised,
+                 facts::OwnCopyRead, facts::DetectionPromised, facts::RecoveryPromised, facts::RefusalsPromised,
+                 facts::PromptnessPromised, facts::ExecutionsBounded>;
+// Those whose invariants read the requests of clients, or the exports of applications.
+using BoundsOfCallers =
+    std::variant<facts::EveryMemberServes, facts::MinorityServes, facts::AnswersPromised, facts::RefusalsPromised>;
 
 struct Guarantee {
   invariants::FactTag fact = nullptr;

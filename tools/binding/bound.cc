@@ -23,7 +23,6 @@
 #include "tools/tallies/detection_tally.h"
 #include "tools/tallies/stale_tally.h"
 #include "tools/tallies/transaction_tally.h"
-#include "tools/witness/moment.h"
 #include "tools/witness/witness.h"
 
 namespace tools::internal {
@@ -212,28 +211,10 @@ absl::StatusOr<sim::Report> PlayJudged(const Job& job, const WorldOfClients& wor
 
 }  // namespace
 
-namespace {
-
-// A member passes an export on to its leader only once, but the network may deliver that packet twice.
-facts::ExecutionsBounded ExecutionsOf(const sim::Plan& plan) {
-  const auto duplicates = [](const auto& fault) { return fault.kind == "packet_duplication"; };
-  const bool has_fault =
-      plan.windows ? std::ranges::any_of(*plan.windows, duplicates) : std::ranges::any_of(plan.faults, duplicates);
-  const bool may_duplicate = has_fault || plan.peer.duplicate != sim::Ratio{};
-  return {may_duplicate && !plan.needs.exchanges_updates ? 2U : 1U};
-}
-
-}  // namespace
-
 void SupplyPromises(const PreparedRun& run, invariants::internal::Seats& panel) {
   const std::size_t first = run.supplied.size() - std::variant_size_v<Bounds>;
   for (const Bounds& bounds : BoundsOf(*run.plan))
     std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, first + bounds.index(), &fact); }, bounds);
-  // A protocol that is not prompt may pass an export on again after a timeout of its own.
-  const auto bounded = std::ranges::find(run.supplied, invariants::TagOf<facts::ExecutionsBounded>());
-  if (bounded == run.supplied.end() || !run.plan->needs.is_prompt) return;
-  const facts::ExecutionsBounded executions = ExecutionsOf(*run.plan);
-  panel.OnSupplied(facts::kNobody, static_cast<std::size_t>(bounded - run.supplied.begin()), &executions);
 }
 
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
@@ -249,6 +230,9 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   plan->settle_needed = sim::SettleNeeded(*plan);
   std::vector<invariants::FactTag> unstated = invariants::NotPromised(cluster.promise);
   unstated.insert(unstated.end(), cluster.silent.begin(), cluster.silent.end());
+  if (!world.describes_requests) {
+    for (const invariants::FactTag fact : core::internal::kTagsOf<BoundsOfCallers>) unstated.push_back(fact);
+  }
   Exclude({.unstated = unstated, .has_model = world.takes_calls}, *plan);
   ClientsRun run{{plan,
                   {plan->nodes, plan->nodes},
@@ -322,7 +306,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   std::optional<witness::Witness> witness;
   if (job.extras.has_witness) {
     run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
-    run.supplied = core::internal::kTagsOf<core::JoinVariants<witness::Told, Bounds>>;
+    run.supplied = core::internal::kTagsOf<core::JoinVariants<witness::Supplied, Bounds>>;
   }
   SpanTimer timer(*plan, TimedBackendOf(*job.traffic, *plan), job.extras.service_observer);
   run.timer = &timer;

@@ -471,8 +471,9 @@ std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const
   const std::string halted =
       report.halted > 0 ? Label("disk") + Count(report.halted, "node") + " halted, with a damaged disk\n" : "";
   return VerdictLine(plan, report, style) + ClusterLine(plan, report) + FirstLines(violated + undecided + unchecked) +
-         TotalLines(totals, NotJudgedLines(report, false), style) + halted + LoadLines(plan, report) +
-         CausalityLine(report) + FirstLines(NoteLines(report)) + Label("digest") + core::ToHex(report.digest) + "\n";
+         TotalLines(totals, report.violation ? "" : NotJudgedLines(report, false), style) + halted +
+         LoadLines(plan, report) + CausalityLine(report) + FirstLines(NoteLines(report)) + Label("digest") +
+         core::ToHex(report.digest) + "\n";
 }
 
 std::string BriefSeedLine(const sim::Report& report, const Style& style) {
@@ -493,8 +494,9 @@ std::string BriefSummaryText(const sim::Plan& plan, const Summary& summary, cons
     }
   }
   return SummaryLine(plan, summary) + FirstLines(violated + inconclusive) +
-         TotalLines(summary, NotJudgedLines(summary.rules, false), style) + LoadLines(plan, summary) +
-         FirstLines(NoteLines(summary)) + Label("digest") + core::ToHex(summary.digests.Finished()) + " of all runs\n";
+         TotalLines(summary, summary.violated > 0 ? "" : NotJudgedLines(summary.rules, false), style) +
+         LoadLines(plan, summary) + FirstLines(NoteLines(summary)) + Label("digest") +
+         core::ToHex(summary.digests.Finished()) + " of all runs\n";
 }
 
 std::string RunText(const sim::Plan& plan, const sim::Report& report, const Style& style, bool windows) {

@@ -2,7 +2,11 @@
 #pragma once
 
 #include <algorithm>
+#include <array>
+#include <cstddef>
 #include <cstdint>
+#include <type_traits>
+#include <variant>
 
 #include "invariants/invariant.h"
 #include "protocols/core/facts/evidence_facts.h"
@@ -19,8 +23,12 @@ using facts::WaitKind;
 using Amount = facts::AmountSeen::Kind;
 using Ground = LossGround::Kind;
 
-// All facts that a panel must list for the witness, in this order.
-using Told = core::JoinVariants<Supplied, facts::OfEvidence>;
+template <class F, class... Facts>
+consteval std::size_t IndexIn(std::type_identity<std::variant<Facts...>> /*variant*/) {
+  static_assert(core::AlternativeOf<F, std::variant<Facts...>>);
+  constexpr std::array kIsIt{std::is_same_v<F, Facts>...};
+  return static_cast<std::size_t>(std::find(kIsIt.begin(), kIsIt.end(), true) - kIsIt.begin());
+}
 
 inline constexpr LocalTime kNever = LocalTime::max();
 
@@ -43,15 +51,8 @@ struct Moment {
 
   template <class F>
   void Tell(const F& fact) const {
-    if constexpr (core::AlternativeOf<F, facts::OfExporters>) {
-      constexpr std::size_t kFirst = std::variant_size_v<Supplied> - std::variant_size_v<facts::OfExporters>;
-      panel.OnSupplied(node(), kFirst + facts::OfExporters(F{}).index(), &fact);
-    } else if constexpr (core::AlternativeOf<F, facts::OfEvidence>) {
-      panel.OnSupplied(node(), std::variant_size_v<Supplied> + facts::OfEvidence(F{}).index(), &fact);
-    } else {
-      constexpr std::size_t kIndex = facts::OfWitness(F{}).index();
-      panel.OnSupplied(node(), kIndex, &fact);
-    }
+    constexpr std::size_t kIndex = IndexIn<F>(std::type_identity<Supplied>());
+    panel.OnSupplied(node(), kIndex, &fact);
   }
   void TellAmount(Amount kind, std::uint64_t amount, std::uint64_t most) const {
     Tell(facts::AmountSeen{kind, amount, most});

@@ -8,6 +8,7 @@
 #include "protocols/collector/messages.h"
 #include "protocols/collector/tiers/node.h"
 #include "protocols/core/env.h"
+#include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/export_facts.h"
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
@@ -62,6 +63,6 @@ struct Step {
 };
 
 // The facts that the witness supplies. No invariant listens to the step itself, but a story does.
-using Supplied = core::JoinVariants<facts::OfWitness, std::variant<Step>, facts::OfExporters>;
+using Supplied = core::JoinVariants<facts::OfWitness, std::variant<Step>, facts::OfExporters, facts::OfEvidence>;
 
 }  // namespace tools::witness

@@ -31,7 +31,7 @@ struct SpanSent {
   std::uint64_t most{};
 };
 
-// The cluster executes each arrival of an export at most this often. Without this fact, there is no bound.
+// The cluster executes each arrival of an export at most this often. It is supplied like those of promise_facts.h.
 struct ExecutionsBounded {
   std::uint64_t per_arrival{};
 };
@@ -42,6 +42,6 @@ struct ExportArrived {
   core::Fingerprint subject;  // its UpdateIssued::subject in a protocol without a log
 };
 
-using OfEvidence = std::variant<DecisionTimed, SpanSent, ExecutionsBounded, ExportArrived>;
+using OfEvidence = std::variant<DecisionTimed, SpanSent, ExportArrived>;
 
 }  // namespace facts

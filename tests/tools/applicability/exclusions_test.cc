@@ -23,6 +23,7 @@ namespace {
 
 using Names = std::set<std::string>;
 using testing::HasSubstr;
+using testing::IsSupersetOf;
 
 constexpr const char* kCluster = R"(
   cluster { protocol: "raft" nodes: 3 network { latency: "1ms..2ms" fifo: true } disk { sync_latency: "1ms" } }
@@ -33,9 +34,9 @@ constexpr const char* kTraces = R"(
   traces { generated { services: 2 every: "50ms" } exporter { schedule_delay: "50ms" initial_backoff: "100ms" } }
 )";
 
-sim::Report RunOf(const std::string& blocks, const std::vector<std::string>& sets = {}) {
+sim::Report RunOf(const std::string& blocks, const std::vector<std::string>& sets = {}, std::uint64_t seed = 1) {
   auto scenario = scenarios::ParseScenario(kCluster + blocks, {.name = "x", .file = "x", .folder = ""}, sets);
-  return Run(Prepare(std::move(scenario).value(), "").value(), {.seed = 1}).value();
+  return Run(Prepare(std::move(scenario).value(), "").value(), {.seed = seed}).value();
 }
 
 Names BrokenSettings(const sim::Report& report) {
@@ -46,10 +47,17 @@ Names BrokenSettings(const sim::Report& report) {
   return names;
 }
 
-std::uint64_t ChecksOf(const std::string& name, const sim::Report& report) {
-  EXPECT_EQ(report.violation.value_or(sim::Violation{}).explanation, "");
-  const auto monitor = std::ranges::find(report.monitors, name, &sim::MonitorReport::name);
-  return monitor == report.monitors.end() ? 0 : monitor->judged;
+// The invariants that made a check under some seed. A member lags at the moment of a look only by chance.
+Names JudgesOf(const std::string& blocks, const std::vector<std::string>& sets) {
+  Names names;
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    const sim::Report report = RunOf(blocks, sets, seed);
+    EXPECT_EQ(report.violation.value_or(sim::Violation{}).explanation, "");
+    for (const sim::MonitorReport& monitor : report.monitors) {
+      if (monitor.judged > 0) names.insert(monitor.name);
+    }
+  }
+  return names;
 }
 
 struct Breach {
@@ -59,8 +67,8 @@ struct Breach {
 };
 
 std::vector<Breach> Breaches() {
-  const std::string change = R"(faults { kind: "change_parameter" at: "1s" lasts: "1s"
-                                         params { key: "name" value: "max_batch" } params { key: "value" value: "8" } })";
+  const std::string change =
+      R"(faults { kind: "change_parameter" at: "1s" lasts: "1s" params { key: "set" value: "max_batch=8" } })";
   const std::string leases = "cluster.config.reads=lease";
   return {
       {{"steady_config"}, {}, kClients + change},
@@ -88,7 +96,6 @@ std::vector<Breach> Breaches() {
       {{"answer_before_timeout"}, {"workload.timeout=100ms"}},
       {{"answer_before_timeout", "patient_callers"}, {"workload.timeout=20ms"}},
       {{"callers_move_on"}, {"workload.sticky=true"}},
-      {{"no_tiers", "direct_callers"}, {}, R"(traces { generated { services: 2 } tiers { name: "gateway" } })"},
       {{"not_left_out"}, {"expect.without=log-matching"}},
   };
 }
@@ -100,29 +107,33 @@ TEST(Exclusions, NameTheAssumptionsThatARunBreaks) {
     EXPECT_EQ(BrokenSettings(RunOf(blocks, sets)), broken) << absl::StrJoin(sets, " ");
 }
 
-// No shipped protocol lacks a recovery timeout. The invariant of kOnceInOrder can do without its guarantee.
-TEST(Exclusions, NameThoseThatNoReportShows) {
+// No shipped protocol lacks a recovery timeout, and messages-per-request applies without kOnceInOrder. The others are
+// of the kind of run.
+TEST(Exclusions, NameThoseThatNoBriefReportShows) {
   sim::Plan plan;
   plan.nodes = 3;
   plan.needs.answer = plan.needs.heartbeat = std::chrono::seconds(1);
-  plan.needs.keeps_leader = true;
+  plan.needs.keeps_leader = plan.needs.is_prompt = true;
   plan.needs.catch_up_batch = 1;
   const auto breaks = [&](const sim::Assumption& assumption) {
     return std::ranges::count(ExclusionsOf(plan, {}), &assumption, &sim::Exclusion::broken) > 0;
   };
   EXPECT_TRUE(breaks(sim::kKnownRecoveryTimeout));
   EXPECT_TRUE(breaks(sim::kCallers));
-  EXPECT_FALSE(breaks(sim::kOnceInOrder));
+  for (const sim::Assumption* met : {&sim::kOnceInOrder, &sim::kNoTiers, &sim::kDirectCallers})
+    EXPECT_FALSE(breaks(*met));
   plan.patience = std::chrono::seconds(1);
   plan.peer.duplicate = {1};
   plan.workload.clients = 1;
+  plan.tiers.emplace_back();
   EXPECT_FALSE(breaks(sim::kKnownRecoveryTimeout));
   EXPECT_FALSE(breaks(sim::kCallers));
-  EXPECT_TRUE(breaks(sim::kOnceInOrder));
+  for (const sim::Assumption* broken : {&sim::kOnceInOrder, &sim::kNoTiers, &sim::kDirectCallers})
+    EXPECT_TRUE(breaks(*broken));
 }
 
 TEST(Exclusions, EachAssumptionHasATestAndAReason) {
-  Names tested{"known_recovery_timeout", "callers", "once_in_order"};
+  Names tested{"known_recovery_timeout", "callers", "once_in_order", "no_tiers", "direct_callers"};
   for (const Breach& breach : Breaches()) tested.insert(breach.broken.begin(), breach.broken.end());
   for (const Guarantee& guarantee : Guarantees()) {
     for (const sim::Assumption* assumption : guarantee.assumes) {
@@ -150,15 +161,18 @@ TEST(Guarantees, JudgeCollectorsAsTheyDoClients) {
   for (const std::string& load : {std::string(kClients), std::string(kTraces)}) {
     for (const char* setting :
          {"cluster.nodes=3", "cluster.nodes=70", "cluster.network.loss=2%", "cluster.network.bandwidth=1GB/s"}) {
-      const sim::Report raft = RunOf(load + partition, {setting});
-      for (const char* name : {"member-catches-up", "member-serves", "no-hanging-request"})
-        EXPECT_GT(ChecksOf(name, raft), 0) << name << " " << setting << load;
-      const sim::Report gossip = RunOf(load + partition, {setting, "cluster.protocol=gossip"});
-      for (const char* name : {"member-learns", "bounded-repeats", "minority-serves"})
-        EXPECT_GT(ChecksOf(name, gossip), 0) << name << " " << setting << load;
+      EXPECT_THAT(JudgesOf(load + partition, {setting}),
+                  IsSupersetOf({"member-catches-up", "member-serves", "no-hanging-request"}))
+          << setting << load;
+      EXPECT_THAT(JudgesOf(load + partition, {setting, "cluster.protocol=gossip"}),
+                  IsSupersetOf({"member-learns", "bounded-repeats", "minority-serves"}))
+          << setting << load;
     }
-    for (const char* name : {"leader-under-load", "served-share", "messages-per-request"})
-      EXPECT_GT(ChecksOf(name, RunOf(load, {"cluster.network.bandwidth=1GB/s"})), 0) << name << load;
+    EXPECT_THAT(JudgesOf(load, {}), IsSupersetOf({"leader-under-load", "served-share", "messages-per-request"}))
+        << load;
+    EXPECT_THAT(JudgesOf(load, {"cluster.network.bandwidth=1GB/s"}),
+                IsSupersetOf({"leader-under-load", "stable-leader"}))
+        << load;
   }
 }
 

@@ -352,7 +352,7 @@ TEST_F(Runs, CoverageSummarisesARoleThatNoFaultHitInOneLine) {
   EXPECT_THAT(out, HasSubstr("never a follower writing: pause\n"));
   EXPECT_THAT(out, HasSubstr("  coverage    of a follower "));
   EXPECT_THAT(out, Not(HasSubstr("of a leader")));
-  EXPECT_THAT(out, HasSubstr("cells       2 of 32 fault x role x phase were met"));
+  EXPECT_THAT(out, HasSubstr("cells       2 of 24 fault x role x phase were met"));
 }
 
 TEST_F(Runs, TheLargestSeedsRunWithoutOverflow) {
