@@ -1,4 +1,4 @@
-// What the invariants learn about the health of the cluster: facts::Health, and the pauses of nodes.
+// The engine's facts about the health of the cluster: facts::Health, lost packets, long queues and pauses.
 #include <algorithm>
 
 #include "sim/engine.h"

@@ -7,7 +7,7 @@
 // Whether a bandwidth is far above the load shows only in the run. So a plan meets kShortQueues provisionally, and the
 // run loses those guarantees at the first packet that waits too long (Plan::provisional).
 //
-// Several conditions say that a timeout suits the links. They differ in what one late answer does:
+// Several conditions say that a timeout suits the links. They differ in the harm of one late answer:
 //
 //   condition                 compares                                  because
 //   kLongestAnswerInTime      the longest answer with Needs::answer     one late heartbeat deposes a leader
@@ -30,7 +30,7 @@ namespace sim {
 struct Plan;
 
 struct Assumption {
-  // What a run that breaks it differs in. A report names the first kind always, and the second with --verbose.
+  // The part of a run that can break it. A report names the first kind always, and the second with --verbose.
   enum class Of : std::uint8_t { kSetting, kKindOfRun, kProtocol };
 
   std::string_view name;  // for JSON

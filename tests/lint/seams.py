@@ -56,6 +56,8 @@ MAY_ASK_FOR_PROGRAMS = {
     "sim/programs/": "this folder is the simulated kernel",
     "sim/region_notes.cc": "only simulated applications can be kept in their region",
     "sim/run.cc": "a crash in the simulated kernel is a bug of faultline, not a violation of no-crash",
+    "tools/applicability/exclusions.cc": "programs state no guarantees, and may make spans without simulated traffic",
+    "tools/binding/coverage_axes.cc": "a program may have a leader, although the catalog knows none of its facts",
     "tools/binding/seam.h": "it declares the differences",
     "tools/commands/break_at.cc": "programs get core files in place of a breakpoint",
     "tools/commands/campaign_command.cc": "containers need another seccomp profile to run programs",

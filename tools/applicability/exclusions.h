@@ -1,4 +1,4 @@
-// Exclusions: the one list of what a run turns off, each entry with its reason.
+// Exclusions: the one list of the facts that a run turns off, each with its reason.
 //
 // An invariant applies if the run announces all facts that it names (invariants/invariant.h). The node's type decides
 // most of that, and the settings decide the rest here. TigerBeetle's `cluster_recoverable` likewise keeps its excuses
@@ -16,7 +16,7 @@
 
 namespace tools {
 
-// What a run is, beyond its plan.
+// The properties of a run that its plan does not have.
 struct KindOfRun {
   const collector::Traffic* traffic = nullptr;      // null: it has no simulated collectors
   std::span<const invariants::FactTag> unstated{};  // facts that the protocol never announces with its parameters

@@ -1,4 +1,4 @@
-// Rule coverage: how many runs of a campaign each invariant judged, and what kept it from the others.
+// Rule coverage: how many runs of a campaign each invariant judged, and why it did not judge the others.
 //
 // A run counts for an invariant if its protocol and its kind allow for that invariant. So a rule of clients has no part
 // in the runs with collectors, but a rule that needs links without loss has a part in those with loss.

@@ -48,8 +48,8 @@ struct Health {
     return core::TrueTime::min();
   };
 
-  // Whether the faults may affect any node in a way that `undisturbed_since` does not show: late copies of packets, a
-  // queue that a fault has left, a fault without a victim, or the damage that stays outside the healed core.
+  // Whether the faults may affect any node in a way that `undisturbed_since` does not show. The causes are late copies
+  // of packets, a queue that a fault has left, a fault without a victim, and the damage outside the healed core.
   [[nodiscard]] bool MayAffectAnyNode() const { return undisturbed().empty(); }
 };
 

@@ -1,4 +1,4 @@
-// Which invariants judge a run, and what its report says of the others.
+// The invariants that judge a run, and the reasons that its report gives for the others.
 #include "tools/applicability/exclusions.h"
 
 #include <algorithm>

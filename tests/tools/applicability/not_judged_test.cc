@@ -1,4 +1,4 @@
-// What the reports of `run` and `fuzz` say about the invariants and the parts of a protocol that they left out.
+// The reports of `run` and `fuzz` name the invariants and the parts of a protocol that they left out.
 #include <string>
 
 #include "gmock/gmock.h"
