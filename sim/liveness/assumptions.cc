@@ -74,7 +74,7 @@ constexpr Assumption kNoTiers{"no_tiers", "a run without traces.tiers",
                               "Tiers send requests that carry no span, so the cluster is never known to be idle.",
                               [](const Plan& plan) { return plan.tiers.empty(); }, Assumption::Of::kKindOfRun};
 
-constexpr Assumption kSyncedDisks{"synced_disks", "cluster.disk.sync",
+constexpr Assumption kSyncedDisks{"synced_disks", "disks without cluster.disk.no_sync and write_back",
                                   "A node that forgets its promises is no correct member.",
                                   [](const Plan& plan) { return plan.disk.sync; }};
 

@@ -73,15 +73,14 @@ std::vector<Breach> Breaches() {
   return {
       {{"steady_config"}, {}, kClients + change},
       {{"no_obstacle"}, {"cluster.config.election_timeout=150ms..160ms"}},
-      {{"synced_disks"}, {"cluster.disk.sync=false"}},
+      {{"synced_disks"}, {"cluster.disk.no_sync=true"}},
       {{"protected_disks"}, {"cluster.disk.budget=unrestricted"}},
-      {{"small_drift"}, {"cluster.clock.drift=11%"}},
       {{"drift_within_lease"}, {leases, "cluster.clock.drift=1%"}},
       {{"lossless_members"}, {"cluster.network.loss=2%"}},
       {{"lossless_members", "light_loss"}, {"cluster.network.loss=3%", "cluster.clients.loss=0%"}},
       {{"lossless_members", "light_loss", "bounded_loss"},
        {"cluster.network.loss=80%", "cluster.clients.loss=0%", "run.settle=1s"}},
-      {{"short_queues"}, {"cluster.network.bandwidth=20kB/s", "cluster.clients.bandwidth=1GB/s"}},
+      {{"short_queues"}, {"cluster.network.bandwidth=50kB/s", "cluster.clients.bandwidth=1GB/s"}},
       {{"longest_answer_in_time"}, {"cluster.disk.sync_latency=bimodal 1ms..2ms slow 1% 20ms..30ms"}},
       {{"longest_answer_in_time", "usual_answer_in_time"}, {"cluster.network.latency=15ms"}},
       {{"longest_answer_in_time", "usual_answer_in_time", "usual_answer_within_twice"},
@@ -107,8 +106,8 @@ TEST(Exclusions, NameTheAssumptionsThatARunBreaks) {
     EXPECT_EQ(BrokenSettings(RunOf(blocks, sets)), broken) << absl::StrJoin(sets, " ");
 }
 
-// No shipped protocol lacks a recovery timeout, and messages-per-request applies without kOnceInOrder. The others are
-// of the kind of run.
+// No shipped protocol lacks a recovery timeout, no scenario may state such a drift, and messages-per-request applies
+// without kOnceInOrder. The others are of the kind of run.
 TEST(Exclusions, NameThoseThatNoBriefReportShows) {
   sim::Plan plan;
   plan.nodes = 3;
@@ -120,20 +119,21 @@ TEST(Exclusions, NameThoseThatNoBriefReportShows) {
   };
   EXPECT_TRUE(breaks(sim::kKnownRecoveryTimeout));
   EXPECT_TRUE(breaks(sim::kCallers));
-  for (const sim::Assumption* met : {&sim::kOnceInOrder, &sim::kNoTiers, &sim::kDirectCallers})
+  for (const sim::Assumption* met : {&sim::kOnceInOrder, &sim::kSmallDrift, &sim::kNoTiers, &sim::kDirectCallers})
     EXPECT_FALSE(breaks(*met));
   plan.patience = std::chrono::seconds(1);
   plan.peer.duplicate = {1};
   plan.workload.clients = 1;
   plan.tiers.emplace_back();
+  plan.clock.max_drift_ppb = sim::Ratio::kBillion / 10 + 1;
   EXPECT_FALSE(breaks(sim::kKnownRecoveryTimeout));
   EXPECT_FALSE(breaks(sim::kCallers));
-  for (const sim::Assumption* broken : {&sim::kOnceInOrder, &sim::kNoTiers, &sim::kDirectCallers})
+  for (const sim::Assumption* broken : {&sim::kOnceInOrder, &sim::kSmallDrift, &sim::kNoTiers, &sim::kDirectCallers})
     EXPECT_TRUE(breaks(*broken));
 }
 
 TEST(Exclusions, EachAssumptionHasATestAndAReason) {
-  Names tested{"known_recovery_timeout", "callers", "once_in_order", "no_tiers", "direct_callers"};
+  Names tested{"known_recovery_timeout", "callers", "once_in_order", "small_drift", "no_tiers", "direct_callers"};
   for (const Breach& breach : Breaches()) tested.insert(breach.broken.begin(), breach.broken.end());
   for (const Guarantee& guarantee : Guarantees()) {
     for (const sim::Assumption* assumption : guarantee.assumes) {
