@@ -80,7 +80,7 @@ std::vector<Breach> Breaches() {
       {{"lossless_members", "light_loss"}, {"cluster.network.loss=3%", "cluster.clients.loss=0%"}},
       {{"lossless_members", "light_loss", "bounded_loss"},
        {"cluster.network.loss=80%", "cluster.clients.loss=0%", "run.settle=1s"}},
-      {{"short_queues"}, {"cluster.network.bandwidth=50kB/s", "cluster.clients.bandwidth=1GB/s"}},
+      {{"short_queues"}, {"cluster.network.bandwidth=35kB/s", "cluster.clients.bandwidth=1GB/s"}},
       {{"longest_answer_in_time"}, {"cluster.disk.sync_latency=bimodal 1ms..2ms slow 1% 20ms..30ms"}},
       {{"longest_answer_in_time", "usual_answer_in_time"}, {"cluster.network.latency=15ms"}},
       {{"longest_answer_in_time", "usual_answer_in_time", "usual_answer_within_twice"},
