@@ -30,5 +30,6 @@ registered || optional {
     heard[substr(rest, RSTART + 7, RLENGTH - 7)] = 1
     rest = substr(rest, RSTART + RLENGTH)
   }
+  if ("OfCallers" in heard) heard["Invoked"] = heard["Returned"] = heard["Abandoned"] = 1
 }
 END { finish(); exit rejected }'
