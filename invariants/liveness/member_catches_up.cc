@@ -92,7 +92,8 @@ struct MemberCatchesUp {
         goal = {furthest, now, applied};
       if (!goal || leader.active - goal->since <= TimeFor(*goal, compacted, health)) continue;
       // Only an overdue goal gets this check, which would make each look take quadratic time.
-      if (!logs.HasMajority([&](core::NodeId other) { return LinkedSince(health, node, other) <= goal->since; })) {
+      const core::TrueTime since = goal->since;
+      if (!logs.HasMajority([&](core::NodeId other) { return LinkedSince(health, node, other) <= since; })) {
         goal.reset();
         continue;
       }

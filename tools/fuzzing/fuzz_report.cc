@@ -6,6 +6,7 @@
 #include <limits>
 #include <set>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "scenarios/format/text.h"
 #include "sim/fault.h"
@@ -66,7 +67,7 @@ std::string UnmetText(const FuzzResults& results) {
     for (const auto& [fault, total] : results.struck) {
       std::string unmet;
       for (const auto& [role, phase] : axes.cells) {
-        if (!results.cells.contains(protocol + " " + fault + " " + role + " " + phase))
+        if (!results.cells.contains(absl::StrCat(protocol, " ", fault, " ", role, " ", phase)))
           unmet += (unmet.empty() ? "" : ", ") + axes.Shown(role) + " " + axes.Shown(phase);
       }
       if (!unmet.empty()) text += "  not met     " + protocol + " " + fault + ": " + unmet + "\n";

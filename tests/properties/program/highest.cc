@@ -80,7 +80,8 @@ struct Node {
     if (told.number <= number || Edit("deaf") > 0) return;
     number = told.number;
     if (Writes(env)) Store(number, env);
-    if (Edit("throw") > 0 && number % Edit("throw") == 0) throw std::logic_error("an unlucky number");
+    if (const std::uint64_t unlucky = Edit("throw"); unlucky > 0 && number % unlucky == 0)
+      throw std::logic_error("an unlucky number");
     if (Edit("only_own") == 0) Announce(env);
   }
   void On(Timer /*timer*/, Env& env) {
