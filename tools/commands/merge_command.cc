@@ -265,7 +265,7 @@ BuildChanges ChangesSince(const Baseline& baseline, const std::string& campaign,
   for (const auto& [name, before] : baseline.counters) {
     if (name == campaign || !baseline.counters.contains(campaign)) earlier.push_back(&before);
   }
-  std::ranges::stable_partition(earlier, [&](const CampaignCounters* before) {
+  std::stable_partition(earlier.begin(), earlier.end(), [&](const CampaignCounters* before) {
     return std::ranges::find_first_of(before->targets, counters.targets) != before->targets.end();
   });
   BuildChanges best = ChangesBetween(earlier, counters);

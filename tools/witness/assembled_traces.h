@@ -13,6 +13,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <span>
 #include <tuple>
 #include <vector>
 
@@ -186,7 +187,8 @@ class AssembledTraces {
 
   // Null if no span with this id has ended.
   static const Span* EndedWith(std::uint64_t id, const std::vector<Span>& spans) {
-    const auto with_id = std::ranges::equal_range(spans, id, {}, &Span::id);
+    const std::span with_id(std::ranges::lower_bound(spans, id, {}, &Span::id),
+                            std::ranges::upper_bound(spans, id, {}, &Span::id));
     const auto ended = std::find_if(with_id.begin(), with_id.end(), std::mem_fn(&Span::has_ended));
     return ended != with_id.end() ? &*ended : nullptr;
   }
