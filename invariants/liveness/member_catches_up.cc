@@ -3,6 +3,10 @@
 //
 // A lagging member gets a goal: the entry that the leader has applied. Its time grows with the distance to that goal.
 // The member must also reach a majority, because a ZooKeeper server finds its leader by asking one.
+//
+// A lost packet does no more harm than a brief partition. So on lossy links, the member also has to meet the bound of
+// lossless ones, counted from its last lost packet.
+#include <algorithm>
 #include <chrono>
 #include <cstdint>
 #include <optional>
@@ -31,6 +35,10 @@ struct MemberCatchesUp {
     core::Index applied, snapshot;
     std::optional<Goal> goal;
     bool is_leaving{};  // the leader's latest membership lacks it
+  };
+  struct Bound {
+    core::TrueTime since{};
+    core::Duration length{};
   };
   facts::CatchUpPromised promise;
   LeaderView leader;
@@ -90,27 +98,37 @@ struct MemberCatchesUp {
       if (goal && (applied >= goal->index || !Follows(node, leading, goal->since, health, logs))) goal.reset();
       if (!goal && applied < furthest && !is_leaving && Follows(node, leading, now, health, logs))
         goal = {furthest, now, applied};
-      if (!goal || leader.active - goal->since <= TimeFor(*goal, compacted, health)) continue;
+      const std::optional<Bound> missed = goal ? MissedBound(node, *goal, compacted, health) : std::nullopt;
+      if (!missed) continue;
       // Only an overdue goal gets this check, which would make each look take quadratic time.
-      const core::TrueTime since = goal->since;
+      const core::TrueTime since = missed->since;
       if (!logs.HasMajority([&](core::NodeId other) { return LinkedSince(health, node, other) <= since; })) {
         goal.reset();
         continue;
       }
       return Ruling::Broken(core::Texts(node, " has applied up to ", applied, ", but its leader ", leading, " was at ",
-                                        goal->index, " already ", InMilliseconds(now - goal->since),
-                                        " ago, and no fault has affected either since; the bound is ",
-                                        InMilliseconds(TimeFor(*goal, compacted, health))))
+                                        goal->index, " already ", InMilliseconds(now - since), " ago, and no fault ",
+                                        since > goal->since ? "or lost packet " : "",
+                                        "has affected either since; the bound is ", InMilliseconds(missed->length)))
           .With({.nodes = {node, leading}});
     }
     return Ruling::Fine(reached);
   }
 
  private:
-  [[nodiscard]] core::Duration TimeFor(const Goal& goal, core::Index compacted, const facts::Health& health) const {
+  [[nodiscard]] std::optional<Bound> MissedBound(core::NodeId node, const Goal& goal, core::Index compacted,
+                                                 const facts::Health& health) const {
     const auto rounds = static_cast<std::int64_t>((goal.index.value - goal.from.value) / promise.batch + 1);
-    return promise.within + promise.round * rounds +
-           (compacted > goal.from ? WithSpans(promise.snapshots, promise.per_span, health) : core::Duration{});
+    const core::Duration snapshots =
+        compacted > goal.from ? WithSpans(promise.snapshots, promise.per_span, health) : core::Duration{};
+    const auto is_missed = [&](const Bound& bound) { return leader.active - bound.since > bound.length; };
+    Bound bound{goal.since, promise.within + promise.round * rounds + snapshots};
+    if (is_missed(bound)) return bound;
+    if (promise.lossless_within == core::Duration{}) return std::nullopt;
+    bound.length = promise.lossless_within + promise.lossless_round * rounds + snapshots;
+    for (std::uint32_t other = 0; other < health.members && is_missed(bound); ++other)
+      bound.since = std::max(bound.since, health.lost_at(node, core::NodeId{other}));
+    return is_missed(bound) ? std::optional(bound) : std::nullopt;
   }
   [[nodiscard]] bool Follows(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
                              const LogViews& logs) const {

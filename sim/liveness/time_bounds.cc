@@ -280,15 +280,19 @@ Duration FetchingSpan(const Plan& plan) { return PerSpan(Times(plan.nodes, Fetch
 facts::CatchUpPromised CatchUpBounds(const Plan& plan) {
   constexpr std::uint64_t kSnapshots = 3;
   constexpr std::uint64_t kRoundsToJoin = 4;
-  const Duration round = 3 * Step(plan) + (IsLossy(plan.peer) ? plan.patience : Duration{});
+  const auto join = [&](Duration round) { return plan.patience + Times(kRoundsToJoin, round); };
+  const bool is_lossy = IsLossy(plan.peer);
+  const Duration lossless_round = 3 * Step(plan);
+  const Duration round = lossless_round + (is_lossy ? plan.patience : Duration{});
   const std::uint64_t chunks = std::max<std::uint64_t>(ChunksOfState(plan), 1);
-  const Duration join = Times(AttemptsUnderLoss(plan.peer), plan.patience + Times(kRoundsToJoin, round));
-  return {plan.patience,
-          join,
-          round,
-          plan.needs.catch_up_batch,
-          Times(kSnapshots * chunks, round),
-          PerSpan(Times(kSnapshots, round), plan)};
+  return {.recovery = plan.patience,
+          .within = Times(AttemptsUnderLoss(plan.peer), join(round)),
+          .round = round,
+          .batch = plan.needs.catch_up_batch,
+          .snapshots = Times(kSnapshots * chunks, round),
+          .per_span = PerSpan(Times(kSnapshots, round), plan),
+          .lossless_within = is_lossy ? join(lossless_round) : Duration{},
+          .lossless_round = is_lossy ? lossless_round : Duration{}};
 }
 
 facts::DetectionPromised DetectionBounds(const Plan& plan) {

@@ -25,6 +25,8 @@ struct CatchUpPromised {
   std::uint32_t batch = 1;
   core::Duration snapshots{};  // more, if the leader may have compacted entries that the member lacks
   core::Duration per_span{};   // and then this much more for each span so far
+  // On lossy links, these shorter times apply from the member's last lost packet. 0: the links lose none.
+  core::Duration lossless_within{}, lossless_round{};
 };
 struct LeaderKept {
   core::Duration recovery{};

@@ -215,6 +215,32 @@ TEST(MemberCatchesUp, IsExcusedOnlyByItsOwnFaultsItsLeadersAndASnapshot) {
   EXPECT_EQ(ViolationOfLag(DisturbedUntilRecently(2), true), "");
 }
 
+// n1 applies nothing for 4 s. It has 30 s, or 2 s in which it loses no packet.
+std::string ViolationOfLagAfterLoss(std::uint32_t loser, core::Duration lost_at) {
+  const auto monitor = invariants::Find("member-catches-up")->make();
+  invariants::Story story(*monitor);
+  story(0, facts::CatchUpPromised{.recovery = 1s, .within = 30s, .batch = 8, .lossless_within = 2s});
+  story(0, facts::MembershipAdopted{{}, core::Membership::Of(3, 3)});
+  story(0, facts::LeaderElected{{1}});
+  for (const std::uint32_t node : {0, 2}) story(node, facts::EntryApplied{{1}, {1}, {}});
+  facts::Health health = invariants::AllHealthy(3);
+  story(0, health);
+  story.At(4s);
+  story(0, facts::EntryApplied{{2}, {1}, {}});
+  health.lost_at = [=](NodeId a, NodeId b) {
+    const bool has_lost = std::minmax(a, b) == std::minmax(NodeId{loser}, NodeId{2});
+    return has_lost ? core::TrueTime{lost_at} : core::TrueTime::min();
+  };
+  story(0, health);
+  return monitor->violation;
+}
+
+TEST(MemberCatchesUp, OnLossyLinksHasTheLosslessBoundFromItsOwnLastLoss) {
+  EXPECT_THAT(ViolationOfLagAfterLoss(1, 1s), HasSubstr("3s ago, and no fault or lost packet has affected either"));
+  EXPECT_EQ(ViolationOfLagAfterLoss(1, 3s), "");
+  EXPECT_THAT(ViolationOfLagAfterLoss(0, 3s), HasSubstr("4s ago, and no fault has affected either"));
+}
+
 std::string ViolationOfAccusation(const facts::Health& health) {
   const auto monitor = invariants::Find("swim-no-false-suspicion")->make();
   invariants::Story story(*monitor);
