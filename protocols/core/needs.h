@@ -64,6 +64,9 @@ struct Needs {
   bool is_prompt = false;
   // A period in which faults leave fewer nodes counts as an outage, whether or not a caller asks. An export is a write.
   NeededNodes write_quorum{}, read_quorum{};
+  // The entries that a log keeps behind its snapshot, and the parameter that sets this. Empty: it keeps all.
+  std::optional<std::uint32_t> kept_entries{};
+  std::string_view keeps{};
 
   Needs& Prompt() {
     is_prompt = true;

@@ -118,6 +118,10 @@ core::Needs NeedsOf(const Config& config, std::optional<std::uint32_t> drift) {
     }
   }
   if constexpr (requires { config.snapshot_chunk; }) needs.chunk = config.snapshot_chunk;
+  if constexpr (requires { config.snapshot_keep; }) {
+    needs.kept_entries = config.snapshot_keep;
+    needs.keeps = "snapshot_keep";
+  }
   needs.write_quorum.majority_of_voters = true;
   if constexpr (requires { config.Promises(); })
     needs.read_quorum.majority_of_voters = config.Promises() == decltype(config.Promises())::kLinearizability;

@@ -117,11 +117,9 @@ Duration RoundTripAllowedBy(const Scenario& scenario, std::int64_t turns) {
 
 // Whether the log may move on further than it is kept while one snapshot travels. Under a steady load, a member then
 // gets one snapshot after another, and rightly serves no client.
-bool KeepsShortLog(const faultline::scenarios::Cluster& cluster) {
-  constexpr std::uint64_t kEnoughEntries = 64;
-  return std::ranges::any_of(cluster.config(), [&](const auto& parameter) {
-    return parameter.key() == "snapshot_keep" && core::ParseCount(parameter.value()).value_or(0) < kEnoughEntries;
-  });
+bool KeepsShortLog(const core::Needs& needs) {
+  constexpr std::uint32_t kEnoughEntries = 64;
+  return needs.kept_entries.value_or(kEnoughEntries) < kEnoughEntries;
 }
 
 // A fault that moves or stops a clock could exceed any tolerated skew.
@@ -134,11 +132,12 @@ void SpareClocks(Scenario& scenario) {
 
 // Regional applications need a node of their own region. A minority of damaged disks may halt all of those, and a short
 // log may keep them lagging for good.
-void SpareRegions(const Scenario& given, Scenario& scenario) {
-  if (!KeepsShortLog(given.cluster()) && KeepsShortLog(scenario.cluster())) {
-    auto& config = *scenario.mutable_cluster()->mutable_config();
-    config.erase(std::ranges::find_if(config, [](const auto& one) { return one.key() == "snapshot_keep"; }));
-  }
+void SpareRegions(const Scenario& given, const core::Needs& needs, Scenario& scenario) {
+  const auto sets_length = [&](const auto& parameter) { return parameter.key() == needs.keeps; };
+  auto& config = *scenario.mutable_cluster()->mutable_config();
+  const auto drawn = std::ranges::find_if(config, sets_length);
+  if (KeepsShortLog(needs) && drawn != config.end() && std::ranges::none_of(given.cluster().config(), sets_length))
+    config.erase(drawn);
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
     if (kind->traits.loses_synced_data()) scenario.mutable_swarm()->add_without(std::string(kind->name));
   }
@@ -522,7 +521,7 @@ void Swarm::DrawClients(faultline::scenarios::Workload& workload) {
   DrawMix(workload);
   // Clients that stay with a good member would never notice a bad one.
   const bool roams = (is_patient || features_.Has(SwarmFeature::kCalmStart)) && Of("roaming").Chance(50);
-  const bool may_lag = given_.swarm().explore() && KeepsShortLog(scenario_.cluster());
+  const bool may_lag = given_.swarm().explore() && KeepsShortLog(needs_);
   if (roams && needs_.every_member_serves && !workload.sticky() && !may_lag) workload.set_roaming(true);
 }
 
@@ -581,7 +580,7 @@ void Swarm::DrawTraces(faultline::scenarios::Traces& traces) {
   DrawExporter(draw, schedule, timeout, traces);
   if (scenario_.swarm().explore() && !traces.tiers().empty()) DrawOpenTierSettings(Of("open tiers"), scenario_);
   if (traces.exporter().regional() && traces.tiers().empty() && !scenario_.swarm().tiers())
-    SpareRegions(given_, scenario_);
+    SpareRegions(given_, needs_, scenario_);
   if (!scenario_.swarm().tiers() || !traces.tiers().empty()) return;
   const TierConditions conditions = DrawTiers(Of("tiers"), timeout, protocol_.has_log, scenario_);
   if (draws_rare_settings_) DrawRareTierSettings(chooser_, conditions, scenario_);
