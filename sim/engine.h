@@ -199,6 +199,8 @@ class Engine {
   [[nodiscard]] std::vector<Exclusion> Lapsed() const;
   // Whether that list may have grown since the last call.
   bool HasNewLapse() { return physics_.network.TakeNewLongWait(); }
+  // The assumption of SpreadWithin that the run has broken so far, if any.
+  [[nodiscard]] const Assumption* BrokenForSpread() const;
   // Why a machine has ended the run; empty: none has.
   const std::string& cut_short() const { return cut_short_; }
   // Matches a program's action (programs/moment.h) against the triggers. True: a fault begins at this instant.

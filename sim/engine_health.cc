@@ -10,7 +10,8 @@ facts::Health Engine::HealthOfMembers() const {
   facts::Health health;
   for (const std::uint32_t node : health_.HealthyMembers(physics_)) health.healthy.push_back(core::NodeId{node});
   health.since = std::max(changed_at_, aftermath_until_);
-  health.spread_within = SpreadWithin(*plan_, {requests().sent, callers_.liveness.spans()});
+  if (BrokenForSpread() == nullptr)
+    health.spread_within = SpreadWithin(*plan_, {requests().sent, callers_.liveness.spans()});
   health.is_calm =
       !health.healthy.empty() && disturbances_ == 0 && (settling_ || health.healthy.size() == physics_.members);
   health.has_sound_quorum = physics_.HasSoundQuorum();
@@ -50,6 +51,13 @@ std::vector<Exclusion> Engine::Lapsed() const {
       lapsed.push_back(exclusion);
   }
   return lapsed;
+}
+
+const Assumption* Engine::BrokenForSpread() const {
+  const Network& network = physics_.network;
+  const bool had_long_wait = network.HadLongWait(LinkClass::kPeer) || network.HadLongWait(LinkClass::kClient) ||
+                             network.HadLongWait(LinkClass::kExport);
+  return plan_->peer.bandwidth != 0 && had_long_wait ? &kShortQueues : sim::BrokenForSpread(*plan_);
 }
 
 void Engine::TellPauses(NodeControl& control) {

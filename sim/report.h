@@ -295,6 +295,9 @@ struct Report {
   bool is_typed_seed = false;                       // see Plan::is_typed_seed
   std::vector<NotJudged> not_judged{};              // the entries of an invariant are side by side
   std::vector<ProtocolPart> parts{};                // empty for programs and wrapped libraries
+  // Of simulated collectors. Null: spans had to reach each healthy node in time. Otherwise the assumption that the run
+  // broke, so that they were due only at its end.
+  std::optional<const Assumption*> spread_broken{};
 };
 
 }  // namespace sim

@@ -159,6 +159,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   MarkWithheld(plan, engine, report.typed_faults);
   report.exhausted_events = engine.events() >= plan.max_events && engine.cut_short().empty();
   report.behind = engine.behind();
+  if (plan.exports.applications > 0 && plan.knows_convergence) report.spread_broken = engine.BrokenForSpread();
   report.needed_lossless_phase = engine.has_stopped_losing();
   if (!plan.independent_windows) report.awaited = ReportAwaited(engine);
 }

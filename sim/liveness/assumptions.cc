@@ -102,6 +102,15 @@ constexpr Assumption kBoundedLoss{"bounded_loss", "a cluster.network.loss that l
                                   "No bound exists if even a thousand attempts may all fail.",
                                   [](const Plan& plan) { return AttemptsUnderLoss(plan.peer) > 0; }};
 
+constexpr Assumption kModerateLoss{
+    "moderate_loss", "a cluster.network.loss of at most 5 %, without bursts",
+    "With more loss, elections may fail more often than the bound allows for.", [](const Plan& plan) {
+      constexpr std::uint64_t kMostLoss = Ratio::kBillion / 20;
+      const LinkPlan& link = plan.peer;
+      return link.loss_burst == LossBurst{} &&
+             std::uint64_t{link.loss.parts_per_billion} + link.corrupt.parts_per_billion <= kMostLoss;
+    }};
+
 constexpr Assumption kLightLoss{
     "light_loss", "a cluster.network.loss of at most 2 %",
     "A lost packet excuses the nodes at its ends, so with more loss nearly every failure would be excused.",

@@ -16,7 +16,7 @@
 //   kPatientCallers           three requests with the callers' timeout  a request may wait for another, and be resent
 //   kAnswerBeforeTimeout      AnswerWithin with that timeout            each timeout counts, and not only their share
 //
-// Three more decide no guarantee. SpreadWithin has no bound unless the longest answer is in time, and ignores a timer's
+// Three more decide no guarantee. BrokenForSpread needs the longest answer in time, but ignores a timer's
 // slack. ShortTimeout (tools/experiments/timeouts.h) gives a hint on the same grounds, without syncs that nobody
 // awaits. CaveatsOfClients excuses a stall only if even the usual request times out.
 #pragma once
@@ -66,6 +66,7 @@ extern const Assumption kDriftWithinLease;
 // --- the links between members ---
 extern const Assumption kLosslessMembers;
 extern const Assumption kBoundedLoss;
+extern const Assumption kModerateLoss;
 extern const Assumption kLightLoss;
 extern const Assumption kShortQueues;
 extern const Assumption kOnceInOrder;

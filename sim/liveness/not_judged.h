@@ -17,6 +17,9 @@ struct NotJudged {
   bool operator==(const NotJudged&) const = default;
 };
 
+// Reports list this like an invariant, since a run may have trace-completeness without it (Report::spread_broken).
+inline constexpr const char* kTimeBoundOfSpans = "the time bound of trace-completeness";
+
 // An invariant, and a fact that it needs and that the run keeps silent.
 using Silenced = std::pair<std::string_view, const char*>;
 

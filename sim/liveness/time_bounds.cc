@@ -208,15 +208,15 @@ Duration LongerSettle(const facts::TimeToSettle& settle) {
   return std::chrono::ceil<std::chrono::seconds>(std::clamp(most, settle.given + settle.given / 4, 2 * settle.given));
 }
 
-// With a bandwidth, the delay depends on the load. With heavy loss or hasty timeouts, recovery may fail many times.
+// With heavy loss or hasty timeouts, recovery may fail many times.
+const Assumption* BrokenForSpread(const Plan& plan) {
+  if (!kModerateLoss.is_met(plan)) return &kModerateLoss;
+  if (!kNoObstacle.is_met(plan)) return &kNoObstacle;
+  return plan.needs.answer.value_or(kBeyondAnyRun) < QueuedAnswerOf(plan) ? &kLongestAnswerInTime : nullptr;
+}
+
 Duration SpreadWithin(const Plan& plan, LoadSoFar load) {
-  constexpr std::uint64_t kLightLoss = Ratio::kBillion / 20;
-  const LinkPlan& link = plan.peer;
-  const bool is_harsh = link.bandwidth != 0 || link.loss_burst != LossBurst{} ||
-                        std::uint64_t{link.loss.parts_per_billion} + link.corrupt.parts_per_billion > kLightLoss;
-  const bool is_hasty =
-      !plan.needs.obstacle.empty() || plan.needs.answer.value_or(kBeyondAnyRun) < AnswerOf(plan).longest;
-  if (!plan.knows_convergence || plan.settle_needed == Duration{} || is_harsh || is_hasty) return {};
+  if (!plan.knows_convergence || plan.settle_needed == Duration{} || BrokenForSpread(plan) != nullptr) return {};
   return Times(3, Convergence(plan)) + CatchUp(plan, load);
 }
 

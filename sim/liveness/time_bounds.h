@@ -59,6 +59,8 @@ core::Duration LongerSettle(const facts::TimeToSettle& settle);
 
 // The bound of trace-completeness: the time for an update to reach all healthy members. 0: there is none.
 core::Duration SpreadWithin(const Plan& plan, LoadSoFar load);
+// The assumption of that bound which the plan breaks, if any. Only a run can show that it breaks kShortQueues.
+const Assumption* BrokenForSpread(const Plan& plan);
 // The bound of livelock-freedom.
 core::Duration LongestStall(const Plan& plan, LoadSoFar load);
 // The bound of majority-serves. 0: there is none.

@@ -21,6 +21,14 @@ bool RuleTotal::IsSeldom() const {
          !IsAlwaysExcluded();
 }
 
+void RuleTotal::AddLeftOut(const sim::Assumption* broken) {
+  ++runs;
+  ++left_out;
+  if (broken == nullptr) return;
+  const auto known = needs.find(broken->need);
+  ++(known != needs.end() ? known : needs.emplace(broken->need, 0).first)->second;
+}
+
 void RuleCoverage::Add(const sim::Report& report) {
   for (const sim::MonitorReport& monitor : report.monitors) {
     // An invariant that the scenario names is listed even if it does not apply.
@@ -34,13 +42,13 @@ void RuleCoverage::Add(const sim::Report& report) {
   for (const auto& [invariant, broken] : report.not_judged) {
     if (invariant == last || (broken != nullptr && broken->of != sim::Assumption::Of::kSetting)) continue;
     last = invariant;
-    RuleTotal& total = rules[invariant];
-    ++total.runs;
-    ++total.left_out;
-    if (broken == nullptr) continue;
-    const auto known = total.needs.find(broken->need);
-    ++(known != total.needs.end() ? known : total.needs.emplace(broken->need, 0).first)->second;
+    rules[invariant].AddLeftOut(broken);
   }
+  if (!report.spread_broken) return;
+  RuleTotal& bound = rules[sim::kTimeBoundOfSpans];
+  if (*report.spread_broken != nullptr) return bound.AddLeftOut(*report.spread_broken);
+  ++bound.runs;
+  ++bound.judged;
 }
 
 void RuleCoverage::Join(const RuleCoverage& other) {

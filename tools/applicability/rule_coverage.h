@@ -21,6 +21,9 @@ struct RuleTotal {
   // The runs that a setting excluded, by the first Assumption::need that they lacked.
   std::map<std::string, std::uint64_t, std::less<>> needs;
 
+  // Counts a run whose report left it out. `broken` is null if it only had nothing to check.
+  void AddLeftOut(const sim::Assumption* broken);
+
   // The need that the most runs lacked. Empty: no setting excluded a run.
   [[nodiscard]] std::string_view CommonestNeed() const;
   // Settings excluded it from all of its runs.

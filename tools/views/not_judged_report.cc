@@ -43,6 +43,13 @@ class Groups {
   std::vector<Group> groups_;
 };
 
+std::vector<sim::NotJudged> WithTimeBound(const sim::Report& report) {
+  std::vector<sim::NotJudged> list = report.not_judged;
+  if (const sim::Assumption* broken = report.spread_broken.value_or(nullptr))
+    list.push_back({sim::kTimeBoundOfSpans, broken});
+  return list;
+}
+
 std::string WhyIdle(const std::string& name) {
   const invariants::Invariant* invariant = invariants::Find(name);
   const std::string why(invariant == nullptr ? "" : invariant->make()->NoOccasion(1));
@@ -90,7 +97,7 @@ std::string NotJudgedLines(const sim::Report& report, bool verbose) {
   not_judged_report::Groups groups;
   std::string idle;
   std::string_view last;
-  for (const auto& [invariant, broken] : report.not_judged) {
+  for (const auto& [invariant, broken] : not_judged_report::WithTimeBound(report)) {
     const bool is_first = std::exchange(last, invariant) != invariant;
     if (broken == nullptr) {
       if (verbose && !report.violation)
@@ -111,10 +118,11 @@ std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose) {
 }
 
 void WriteNotJudged(const sim::Report& report, FieldWriter& out) {
-  if (report.not_judged.empty()) return;
+  const std::vector<sim::NotJudged> list = not_judged_report::WithTimeBound(report);
+  if (list.empty()) return;
   out.Key("not_judged");
   out.BeginArray();
-  for (const auto& [invariant, broken] : report.not_judged) {
+  for (const auto& [invariant, broken] : list) {
     out.BeginObject();
     out.Text("name", invariant);
     out.Text("kind", not_judged_report::KindName(broken));

@@ -50,6 +50,19 @@ TEST_F(NotJudged, IsSaidOfOneRunOfManyAndOfACampaign) {
     EXPECT_THAT(Said("run", std::string("--set cluster.network.") + harmless), Not(HasSubstr("member-serves")));
 }
 
+TEST(TimeBoundOfSpans, IsNamedOnlyIfTheRunLacksIt) {
+  const auto said = [](const std::string& options) {
+    return harness::Faultline("run flagship --set cluster.nodes=3 " + options).out;
+  };
+  const std::string bound = R"("name":"the time bound of trace-completeness",)";
+  EXPECT_THAT(said("--format json --set cluster.network.bandwidth=1GB/s"), Not(HasSubstr(bound)));
+  EXPECT_THAT(said("--format json --set cluster.network.bandwidth=200kB/s"),
+              HasSubstr(bound + R"("kind":"setting","assumption":"short_queues")"));
+  for (const char* seeds : {"", "--seeds 1..2"})
+    EXPECT_THAT(said(std::string("--set cluster.network.loss=6% ") + seeds),
+                HasSubstr("the time bound of trace-completeness: it needs a cluster.network.loss of at most 5 %"));
+}
+
 TEST_F(NotJudged, ABackstopWithoutAnOccasionIsNamedOnRequest) {
   EXPECT_THAT(Said("run", ""), Not(HasSubstr("prompt-transfer")));
   EXPECT_THAT(Said("run", "--verbose"), HasSubstr("prompt-transfer: no leadership was transferred"));
