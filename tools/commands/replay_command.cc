@@ -108,12 +108,12 @@ class ReplaySession {
  private:
   void ReplayOne(const std::string& file);
   void WritePack(const scenarios::LoadedSeed& seed);
-  std::optional<std::string> DifferenceOf(const Experiment& experiment, const scenarios::LoadedSeed& seed,
-                                          const Replayed& replayed);
+  std::optional<Clauses> DifferenceOf(const Experiment& experiment, const scenarios::LoadedSeed& seed,
+                                      const Replayed& replayed);
   [[nodiscard]] std::string SaveNewFinding(const Replayed& replayed) const;
   void Refuse(const std::string& file, const absl::Status& why);
   void Say(const Experiment& experiment, const scenarios::LoadedSeed& seed, const Replayed& replayed,
-           const std::string& difference);
+           const Clauses& difference);
   void WriteJUnit();
   void WriteRecording(const Experiment& experiment, std::uint64_t seed);
   void PrintTotals();
@@ -208,7 +208,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
   progress_.Clear();
   if (StopRequested()) return;
   if (!tried.ok()) return Refuse(file, tried);
-  const std::optional<std::string> difference = DifferenceOf(*experiment, *seed, replayed);
+  const std::optional<Clauses> difference = DifferenceOf(*experiment, *seed, replayed);
   if (!difference) return;
   WriteRecording(*experiment, seed->seed);
   Say(*experiment, *seed, replayed, *difference);
@@ -222,16 +222,15 @@ void ReplaySession::WritePack(const scenarios::LoadedSeed& seed) {
 }
 
 // Runs the seed again with a trail, to find where it diverges from the recorded run. Nothing: the two new runs differ.
-std::optional<std::string> ReplaySession::DifferenceOf(const Experiment& experiment, const scenarios::LoadedSeed& seed,
-                                                       const Replayed& replayed) {
-  if (replayed.outcome == Outcome::kReproduced) return "";
-  const std::string release = RemarksOnRelease(seed, replayed);
-  if (core::ToHex(replayed.report.digest) == seed.expected.digest) return "; digest equal" + release;
+std::optional<Clauses> ReplaySession::DifferenceOf(const Experiment& experiment, const scenarios::LoadedSeed& seed,
+                                                   const Replayed& replayed) {
+  if (replayed.outcome == Outcome::kReproduced) return Clauses{};
+  const std::string release = RemarkOnRelease(seed, replayed);
+  if (core::ToHex(replayed.report.digest) == seed.expected.digest) return Clauses{"digest equal", release};
   const absl::StatusOr<sim::Report> again = tools::Run(experiment, {.seed = replayed.report.seed, .trail = true});
   if (again.ok() && again->digest == replayed.report.digest) {
     const std::string input = InputBehindDifference(seed, replayed.platform, *again);
-    return "; " + FirstDifference(seed.expected, scenarios::ExpectedOf(*again)) + (input.empty() ? "" : "; " + input) +
-           release;
+    return Clauses{FirstDifference(seed.expected, scenarios::ExpectedOf(*again)), input, release};
   }
   const std::string why = again.ok()
                               ? WhyTwoDigests(experiment, seed.file, replayed.report, *again)
@@ -264,14 +263,14 @@ std::string ReplaySession::SaveNewFinding(const Replayed& replayed) const {
 }
 
 void ReplaySession::Say(const Experiment& experiment, const scenarios::LoadedSeed& seed, const Replayed& replayed,
-                        const std::string& difference) {
+                        const Clauses& difference) {
   const sim::Plan& plan = experiment.scenario.plan;
   const std::string new_finding = SaveNewFinding(replayed);
   // It is no news that a run takes another course once its failure is gone.
   const bool is_brief =
       (replayed.outcome == Outcome::kFixed || replayed.search) && !options_.output.json && !options_.output.verbose;
-  const std::string explanation =
-      VerdictText(seed, replayed, new_finding) + (is_brief ? "" : difference) + RemarksOnRun(seed, replayed);
+  const Clauses clauses = ExplanationOf(seed, replayed, new_finding, is_brief ? Clauses{} : difference);
+  const std::string explanation = absl::StrJoin(clauses, "; ");
   ++totals_[replayed.outcome];
   if (replayed.outcome == Outcome::kFixed && since_when_.empty() && options_.sets.empty())
     since_when_ = SinceWhen(plan, seed.file, options_.replacements);
@@ -291,7 +290,7 @@ void ReplaySession::Say(const Experiment& experiment, const scenarios::LoadedSee
   const std::string word(WordOf(replayed.outcome));
   const std::string padded = word + std::string(12 - word.size(), ' ');
   Print("  " + (code == kAsExpected ? style_.Good(padded) : style_.Bad(padded)) + seed.file + "  " +
-        ReplayLines(replayed, explanation));
+        ReplayLines(replayed, clauses));
   const std::optional<sim::Violation>& violation = replayed.report.violation;
   if (!violation) return;
   if (!FindProtocol(plan.protocol)->ways.has_handlers) {

@@ -45,11 +45,11 @@ std::uint64_t EnoughEvents(const FixCheck& check) {
 }  // namespace
 }  // namespace fix_text
 
-std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
+Clauses FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
   std::string text;
   switch (check.result) {
     case FixCheck::Result::kRecurs:
-      return fix_text::Where(*check.violation, seed);
+      return {fix_text::Where(*check.violation, seed)};
     case FixCheck::Result::kOtherViolations:
       text = "the recorded violation is gone, but the same bug may have another name now";
       break;
@@ -63,57 +63,60 @@ std::string FixText(const FixCheck& check, const scenarios::LoadedSeed& seed) {
       break;
     case FixCheck::Result::kOutOfBudget:
       text = absl::StrCat("the budget ended after ", Grouped(check.held), " of the ", Grouped(check.needed),
-                          " runs that must hold (", fix_text::OldRate(seed.rate), "); raise it with --max-events ",
-                          fix_text::EnoughEvents(check));
+                          " runs that must hold (", fix_text::OldRate(seed.rate), ")");
       break;
     case FixCheck::Result::kUntested:
       text = absl::StrCat(Grouped(check.seeds - check.held), " of ", Grouped(check.seeds),
                           " runs with other seeds tested nothing: ", check.doubt);
       break;
   }
-  if (check.result == FixCheck::Result::kOutOfBudget && 2 * check.held < check.seeds)
-    absl::StrAppend(&text, "; that may not help, since most runs tested nothing: ", check.doubt);
-  if (check.untriggered > 0)
-    absl::StrAppend(&text, "; a fault's trigger never fired in ", Grouped(check.untriggered), " of the runs");
-  if (check.violation) {
-    absl::StrAppend(&text, "; another failure shows in ", Grouped(check.violated), " of ", Grouped(check.seeds),
-                    " runs, first ", FailureText(check.violation->failure), " with ",
-                    fix_text::Where(*check.violation, seed));
+  Clauses clauses{text};
+  if (check.result == FixCheck::Result::kOutOfBudget) {
+    clauses.push_back(absl::StrCat("raise it with --max-events ", fix_text::EnoughEvents(check)));
+    if (2 * check.held < check.seeds)
+      clauses.push_back("that may not help, since most runs tested nothing: " + check.doubt);
   }
-  return text;
+  if (check.untriggered > 0)
+    clauses.push_back("a fault's trigger never fired in " + Grouped(check.untriggered) + " of the runs");
+  if (check.violation) {
+    clauses.push_back(absl::StrCat("another failure shows in ", Grouped(check.violated), " of ", Grouped(check.seeds),
+                                   " runs, first ", FailureText(check.violation->failure), " with ",
+                                   fix_text::Where(*check.violation, seed)));
+  }
+  return clauses;
 }
 
-std::string SearchText(const SearchCheck& check) {
+Clauses SearchText(const SearchCheck& check) {
   constexpr const char* kLimit = ", so only this file's own faults and load were tested";
-  std::string text;
+  Clauses clauses;
   switch (check.result) {
     case SearchCheck::Result::kAbsent:
-      return absl::StrCat("the file does not keep the search that found it", kLimit);
+      return {absl::StrCat("the file does not keep the search that found it", kLimit)};
     case SearchCheck::Result::kEdited:
-      return absl::StrCat("the file's scenario was edited and that of its search was not", kLimit,
-                          "; --set changes both");
+      return {absl::StrCat("the file's scenario was edited and that of its search was not", kLimit),
+              "--set changes both"};
     case SearchCheck::Result::kUnusable:
-      return absl::StrCat("the search that found it cannot run", kLimit, ": ", check.error);
+      return {absl::StrCat("the search that found it cannot run", kLimit, ": ", check.error)};
     case SearchCheck::Result::kFoundAgain:
-      return absl::StrCat("this file no longer fails, but its search fails again with seed ", check.seed);
+      return {absl::StrCat("this file no longer fails, but its search fails again with seed ", check.seed)};
     case SearchCheck::Result::kOutOfBudget:
-      text = absl::StrCat("the budget ended the search that found it after ", Grouped(check.runs), " of ",
-                          Grouped(check.needed), " runs, without this failure; --max-events lets it go further");
+      clauses = {absl::StrCat("the budget ended the search that found it after ", Grouped(check.runs), " of ",
+                              Grouped(check.needed), " runs, without this failure"),
+                 "--max-events lets it go further"};
       break;
     case SearchCheck::Result::kClean:
-      text = absl::StrCat("the search that found it was repeated with ", Grouped(check.runs),
-                          " runs, and none had this failure");
+      clauses = {absl::StrCat("the search that found it was repeated with ", Grouped(check.runs),
+                              " runs, and none had this failure")};
       break;
   }
   if (check.others > 0) {
-    absl::StrAppend(
-        &text, "; ", Grouped(check.others), " of those runs ended at another failure, first ",
+    clauses.push_back(absl::StrCat(
+        Grouped(check.others), " of those runs ended at another failure, first ",
         FailureText(*check.failure) == check.failure->invariant ? check.failure->Name() : FailureText(*check.failure),
-        " with seed ", check.seed);
+        " with seed ", check.seed));
   }
-  if (check.errors > 0)
-    absl::StrAppend(&text, "; ", Grouped(check.errors), " of those runs tested nothing: ", check.error);
-  return text;
+  if (check.errors > 0) clauses.push_back(Grouped(check.errors) + " of those runs tested nothing: " + check.error);
+  return clauses;
 }
 
 std::string FailureText(const Failure& failure) {

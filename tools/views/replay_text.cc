@@ -2,10 +2,11 @@
 
 #include <algorithm>
 #include <array>
+#include <initializer_list>
+#include <iterator>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "absl/strings/str_split.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/platform.h"
 #include "scenarios/format/programs.h"
@@ -19,7 +20,6 @@
 #include "tools/support/suggestion.h"
 #include "tools/verdicts/verdict.h"
 #include "tools/views/debug_text.h"
-#include "tools/views/fix_text.h"
 #include "tools/views/span_report.h"
 
 namespace tools {
@@ -32,61 +32,89 @@ std::string VerdictWith(sim::Outcome outcome, const std::string& failure) {
   return std::string(scenarios::OutcomeName(outcome)) + (failure.empty() ? "" : " " + failure);
 }
 
+// An empty clause stands for none.
+Clauses Joined(std::initializer_list<Clauses> lists) {
+  Clauses all;
+  for (const Clauses& list : lists) std::ranges::remove_copy(list, std::back_inserter(all), "");
+  return all;
+}
+
 // Of the file's own seed.
-std::string OwnRunText(const scenarios::Expected& expected, const Replayed& replayed) {
+Clauses OwnRunText(const scenarios::Expected& expected, const Replayed& replayed) {
   const sim::Report& report = replayed.report;
   const std::optional<Failure> failure = FailureOf(report);
   const std::string then = VerdictWith(expected.verdict, expected.monitor);
-  if (replayed.outcome == Outcome::kDiverged) return then + " as recorded";
+  if (replayed.outcome == Outcome::kDiverged) return {then + " as recorded"};
   if (replayed.outcome == Outcome::kReproduced) {
-    if (report.outcome != expected.verdict) return "holds, digest equal; inconclusive when recorded";
-    return then + " as recorded, digest equal" +
-           (replayed.sooner
-                ? "; `run` now reports " + replayed.sooner->monitor + " at event " + Grouped(replayed.sooner->event)
-                : "");
+    if (report.outcome != expected.verdict) return {"holds, digest equal", "inconclusive when recorded"};
+    return {then + " as recorded, digest equal", replayed.sooner ? "`run` now reports " + replayed.sooner->monitor +
+                                                                       " at event " + Grouped(replayed.sooner->event)
+                                                                 : ""};
   }
-  const std::string doubt = DoubtAbout(report);
-  return absl::StrCat(VerdictWith(report.outcome, failure ? FailureText(*failure) : ""), " now, ",
-                      VerdictWith(expected.verdict, FailureText(replayed.recorded)), " when recorded",
-                      doubt.empty() ? "" : "; ", doubt);
+  return {absl::StrCat(VerdictWith(report.outcome, failure ? FailureText(*failure) : ""), " now, ",
+                       VerdictWith(expected.verdict, FailureText(replayed.recorded)), " when recorded"),
+          DoubtAbout(report)};
 }
 
-std::string NotFixedText(const Failure& recorded, const Failure& found, const std::string& where) {
-  return absl::StrCat(
+Clauses NotFixedText(const Failure& recorded, const Failure& found, Clauses where) {
+  where.front() = absl::StrCat(
       "not fixed: violated ", found.invariant,
       found.invariant == recorded.invariant ? " as recorded" : ", a wrong read like the recorded " + recorded.invariant,
-      ", by another path: ", where);
+      ", by another path: ", where.front());
+  return where;
 }
 
-bool IsUnsupported(const sim::Report& report) { return !sim::programs::ReportOf(report).unsupported.empty(); }
+Clauses VerdictText(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& new_finding) {
+  const Failure& recorded = replayed.recorded;
+  if (replayed.nearby_seed)
+    return NotFixedText(recorded, recorded, {absl::StrCat("seed ", *replayed.nearby_seed, " instead of ", seed.seed)});
+  if (!replayed.fix) return OwnRunText(seed.expected, replayed);
+  const FixCheck& fix = *replayed.fix;
+  if (fix.result == FixCheck::Result::kRecurs)
+    return NotFixedText(recorded, fix.violation->failure, FixText(fix, seed));
+  if (replayed.IsFoundElsewhere()) {
+    return Joined({NotFixedText(recorded, *replayed.search->failure, SearchText(*replayed.search)),
+                   {new_finding.empty() ? "" : "the new finding is " + ShellQuoted(new_finding)}});
+  }
+  const bool holds = replayed.search && replayed.outcome == Outcome::kFixed;
+  const std::string verdicts =
+      absl::StrCat(holds ? "holds" : "inconclusive", " now, violated ", FailureText(recorded), " when recorded");
+  if (replayed.search) return Joined({{verdicts}, FixText(fix, seed), SearchText(*replayed.search)});
+  if (!replayed.has_unchanged_programs) return Joined({{verdicts}, FixText(fix, seed)});
+  return {verdicts, absl::StrCat("no other seed of ", Grouped(fix.seeds),
+                                 " shows it, but the programs are unchanged, so nothing has fixed it")};
+}
 
-std::string RemarksOnPrograms(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
-  const sim::Report& report = replayed.report;
-  if (!report.programs) return "";
-  // Compare gives the reason only for another verdict.
-  std::string text = IsUnsupported(report) && report.outcome == seed.expected.verdict ? "; " + report.cut_short : "";
+// Compare gives the reason only for another verdict.
+std::string RemarkOnSupport(const scenarios::LoadedSeed& seed, const sim::Report& report) {
+  const bool is_unsupported = !sim::programs::ReportOf(report).unsupported.empty();
+  return is_unsupported && report.outcome == seed.expected.verdict ? report.cut_short : "";
+}
+
+std::string RemarkOnPlatform(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+  if (!replayed.report.programs) return "";
   if (seed.scenario.origin.pack && replayed.outcome == Outcome::kReproduced &&
       ProgramsAreUnchanged(seed.platform, replayed.platform))
-    return text;
+    return "";
   const std::string difference = scenarios::PlatformDifference(seed.platform, replayed.platform);
-  if (!difference.empty()) return text + "; the platform differs: " + difference;
-  if (replayed.outcome == Outcome::kReproduced) return text;
+  if (!difference.empty()) return "the platform differs: " + difference;
+  if (replayed.outcome == Outcome::kReproduced) return "";
   if (!seed.platform.configuration().empty() && seed.platform.configuration() != replayed.platform.configuration())
-    return text + (seed.scenario.origin.pack || scenarios::HasRoots(seed.scenario.proto)
-                       ? "; the commands, variables or copied files of the programs have changed"
-                       : "; the seed file's programs or workload were edited");
-  if (!seed.platform.inputs().empty()) return text;
-  return text + "; programs, libraries and processor are as recorded, but other files that they read may differ";
+    return seed.scenario.origin.pack || scenarios::HasRoots(seed.scenario.proto)
+               ? "the commands, variables or copied files of the programs have changed"
+               : "the seed file's programs or workload were edited";
+  if (!seed.platform.inputs().empty()) return "";
+  return "programs, libraries and processor are as recorded, but other files that they read may differ";
 }
 
-std::string UnusedReplacements(const scenarios::LoadedSeed& seed, const sim::Report& report) {
-  std::string text;
-  if (!seed.scenario.origin.pack) return text;
+Clauses UnusedReplacements(const scenarios::LoadedSeed& seed, const sim::Report& report) {
+  Clauses clauses;
+  if (!seed.scenario.origin.pack) return clauses;
   for (const std::string& path : seed.scenario.origin.pack->replaced) {
     if (std::ranges::none_of(report.programs->inputs, [&](const auto& input) { return input.first.second == path; }))
-      text += "; --replace: this run never looked for " + path;
+      clauses.push_back("--replace: this run never looked for " + path);
   }
-  return text;
+  return clauses;
 }
 
 std::string ProgramsLine(const Replayed& replayed) {
@@ -107,47 +135,30 @@ std::string_view WordOf(Replayed::Outcome outcome) {
   return kWords.at(static_cast<std::size_t>(outcome));
 }
 
-std::string VerdictText(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& new_finding) {
-  using replay_text::NotFixedText;
-  const Failure& recorded = replayed.recorded;
-  if (replayed.nearby_seed)
-    return NotFixedText(recorded, recorded, absl::StrCat("seed ", *replayed.nearby_seed, " instead of ", seed.seed));
-  if (!replayed.fix) return replay_text::OwnRunText(seed.expected, replayed);
-  const FixCheck& fix = *replayed.fix;
-  if (fix.result == FixCheck::Result::kRecurs)
-    return NotFixedText(recorded, fix.violation->failure, FixText(fix, seed));
-  if (replayed.IsFoundElsewhere()) {
-    return NotFixedText(recorded, *replayed.search->failure, SearchText(*replayed.search)) +
-           (new_finding.empty() ? "" : "; the new finding is " + ShellQuoted(new_finding));
-  }
-  const std::string then = " now, violated " + FailureText(recorded) + " when recorded; ";
-  if (replayed.search)
-    return (replayed.outcome == Replayed::Outcome::kFixed ? "holds" : "inconclusive") + then + FixText(fix, seed) +
-           "; " + SearchText(*replayed.search);
-  if (!replayed.has_unchanged_programs) return "inconclusive" + then + FixText(fix, seed);
-  return absl::StrCat("inconclusive", then, "no other seed of ", Grouped(fix.seeds),
-                      " shows it, but the programs are unchanged, so nothing has fixed it");
+Clauses ExplanationOf(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& new_finding,
+                      const Clauses& difference) {
+  const sim::Report& report = replayed.report;
+  return replay_text::Joined(
+      {replay_text::VerdictText(seed, replayed, new_finding),
+       difference,
+       {replay_text::RemarkOnSupport(seed, report), replay_text::RemarkOnPlatform(seed, replayed)},
+       replay_text::UnusedReplacements(seed, report),
+       {report.spans && report.spans->lost > 0 ? BriefLossText(SpanTotals::Of(*report.spans)) : ""}});
 }
 
 // Commit e9ab0c9 wrote its version without the commit.
-std::string RemarksOnRelease(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
+std::string RemarkOnRelease(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
   const bool released = seed.version == "0.1.0" || seed.version == "0.1.0+2879d015";
   if (released && replayed.report.spans && core::ToHex(replayed.report.digest) != seed.expected.digest) {
-    return "; a listed correction of applications and collectors changed the runs with traces that were recorded up to "
+    return "a listed correction of applications and collectors changed the runs with traces that were recorded up to "
            "commit 2879d015: see \"Digests\" in CHANGELOG.md";
   }
   if (seed.version == Version()) return "";
-  return "; faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
+  return "faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
 }
 
-std::string RemarksOnRun(const scenarios::LoadedSeed& seed, const Replayed& replayed) {
-  const std::optional<sim::SpanCounts>& spans = replayed.report.spans;
-  return replay_text::RemarksOnPrograms(seed, replayed) + replay_text::UnusedReplacements(seed, replayed.report) +
-         (spans && spans->lost > 0 ? "; " + BriefLossText(SpanTotals::Of(*spans)) : "");
-}
-
-std::string ReplayLines(const Replayed& replayed, const std::string& explanation) {
-  std::vector<std::string> clauses = absl::StrSplit(scenarios::Printable(explanation), "; ");
+std::string ReplayLines(const Replayed& replayed, Clauses clauses) {
+  for (std::string& clause : clauses) clause = scenarios::Printable(clause);
   if (replayed.outcome == Replayed::Outcome::kFixed) {
     const SearchCheck& search = *replayed.search;
     const std::uint64_t others = replayed.fix->violated + search.others;

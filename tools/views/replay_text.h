@@ -6,21 +6,23 @@
 #include <vector>
 
 #include "tools/findings/replay.h"
+#include "tools/views/fix_text.h"
 
 namespace tools {
 
 // "REPRODUCED"
 std::string_view WordOf(Replayed::Outcome outcome);
 
-// The verdict beside the recorded one, and the evidence from other seeds. Semicolons separate its clauses.
-// `new_finding` is the file that has a failure which the search found again; empty: none was written.
-std::string VerdictText(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& new_finding);
-// Further clauses, each after a semicolon: on releases, platforms, replaced files and lost spans.
-std::string RemarksOnRelease(const scenarios::LoadedSeed& seed, const Replayed& replayed);
-std::string RemarksOnRun(const scenarios::LoadedSeed& seed, const Replayed& replayed);
+// The verdict beside the recorded one, the evidence from other seeds, and remarks on platforms, replaced files and lost
+// spans. `new_finding` is the file that has a failure which the search found again; empty: none was written.
+// `difference` says how the run differs from the recorded one.
+Clauses ExplanationOf(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& new_finding,
+                      const Clauses& difference);
+// Empty: this release recorded the file.
+std::string RemarkOnRelease(const scenarios::LoadedSeed& seed, const Replayed& replayed);
 
-// `explanation` has all those clauses. The first follows the file's name, and each other gets a line.
-std::string ReplayLines(const Replayed& replayed, const std::string& explanation);
+// The first clause follows the file's name, and each other gets a line.
+std::string ReplayLines(const Replayed& replayed, Clauses clauses);
 std::string ReplayJson(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& explanation,
                        const std::string& new_finding);
 
