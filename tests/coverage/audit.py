@@ -28,6 +28,8 @@ LEAST_PERCENT = 97
 class Campaign(NamedTuple):
     runs: int  # at most 30 processor seconds of the release build
     shared: tuple[str, ...] = ()  # folders of protocols/ that it must cover too
+    parts: tuple[str, ...] = ()  # its own files that are not named after it
+    unused: str = ""  # what its campaign is right to leave unused
 
 
 CAMPAIGNS = {
@@ -38,6 +40,15 @@ CAMPAIGNS = {
     "gossip": Campaign(3000, ("convergence",)),
     "causal_broadcast": Campaign(2000),
     "swim": Campaign(1500),
+    "async_replication": Campaign(1500),
+    "ntp": Campaign(1000),
+    "fenced_lock": Campaign(1500),
+    "barrier": Campaign(1500),
+    "saga": Campaign(1500),
+    # It shares the coordination service with protocols that open sessions.
+    "two_phase_commit": Campaign(1500, parts=("coordinator", "participant"),
+                                 unused="message SessionStatus, timer ExpiryTimer"),
+    "batch_collectors": Campaign(1000, parts=("span_batches",)),
 }
 
 
@@ -59,7 +70,8 @@ def output_of(command: list[str], folder: Path) -> str:
 def subjects_of(protocol: str) -> dict[str, str]:
     """Returns a pattern for the files of each subject."""
     shared = {folder: f"{folder}/" for folder in CAMPAIGNS[protocol].shared}
-    return {protocol: f"[a-z]+/{protocol}[./]", **shared}
+    names = [protocol, *CAMPAIGNS[protocol].parts]
+    return {protocol: f"[a-z]+/({'|'.join(names)})[./]", **shared}
 
 
 def compilations_of(protocol: str, build: Path) -> dict[str, list[str]]:
@@ -155,7 +167,8 @@ def audit(protocol: str, build: Path, reasons: list[Reason]) -> list[str]:
     fuzz = subprocess.run([program, "fuzz", "--protocol", protocol, "--runs", str(CAMPAIGNS[protocol].runs),
                            "--jobs", "1", "--recheck", "0%", "--keep-going", "--no-shrink"],
                           cwd=work, stdout=subprocess.PIPE, text=True, check=False)
-    problems = [f"{protocol}: {line}" for line in re.findall(r"(?m)^ *(unused .*)", fuzz.stdout)]
+    problems = [f"{protocol}: unused: {parts}" for parts in re.findall(r"(?m)^ *unused +\w+: (.*)", fuzz.stdout)
+                if parts != CAMPAIGNS[protocol].unused]
     if fuzz.returncode != 0:
         problems.append(f"{protocol}: the campaign ended with status {fuzz.returncode}:\n{fuzz.stdout}")
     counts = counts_in(work)
