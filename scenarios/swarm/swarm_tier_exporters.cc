@@ -139,7 +139,7 @@ class Drawer {
     // A caller that waits for one long flush after another would never catch up with the retries of its senders.
     const bool holds_callers = queue_.wait_for_result() || queue_.queue_size() < RequestBound::kUnknown;
     batch.set_flush_timeout(holds_callers ? Time(5ms, 20ms) : Time(20ms, 1s));
-    // Some spans then exceed the limit alone, and must be sent all the same.
+    // Spans then exceed the limit alone, and are dropped.
     if (in_bytes && spans <= 6 && !holds_callers && queue_.num_consumers() == 0) {
       batch.set_min_size(bound_.span_bytes / 3);
       batch.set_max_size(batch.min_size());

@@ -176,12 +176,16 @@ class Counter {
     const bool applies = demand.scope == Demand::Scope::kEachRun ? !MayStoreNothing(spans)
                          : demand.subject == kAsTyped            ? spans.lost > 0 || spans.emitted == 0
                                                                  : spans.lost > 0;
-    if (stored > 0 || applies) {
+    const bool is_each_run = demand.scope == Demand::Scope::kEachRun;
+    // A drawn limit may discard all spans of one of many runs. Some other run must then store one.
+    const bool is_untested = is_each_run && stored == 0 &&
+                             (applies ? plan_.pooled && spans.in_flight == 0 : spans.dropped.contains("gave_up"));
+    if (is_untested) {
+      Add({demand.kind, demand.subject, Demand::Scope::kTestedRun}, 0, "no span was stored");
+    } else if (stored > 0 || applies) {
       Demand& added = Add(demand, stored, "no span was stored");
       added.is_unfinished = true;
       added.is_hopeless = spans.emitted > 0 && spans.in_flight == 0;
-    } else if (demand.scope == Demand::Scope::kEachRun && spans.dropped.contains("gave_up")) {
-      Add({demand.kind, demand.subject, Demand::Scope::kTestedRun}, 0, "no span was stored");
     }
   }
 

@@ -34,6 +34,12 @@ TEST_F(OneJudge, OneTypedSeedMustStoreASpanAlsoIfTheScenarioIsPooled) {
   EXPECT_THAT(Exits(2, "merge merged found"), HasSubstr("the scenario as typed stored no span"));
 }
 
+TEST_F(OneJudge, APooledRunWhoseSettingsLoseEverySpanIsUntested) {
+  const std::string campaign = "fuzz " + Field("nothing.txtpb") + " --set expect.pooled=true --runs 3";
+  const std::string out = Exits(2, campaign);
+  EXPECT_THAT(out, AllOf(HasSubstr("untested    3 runs"), Not(HasSubstr("undecided"))));
+}
+
 TEST_F(OneJudge, ADrawnRunMayShowTheEffectOfATypedFault) {
   Exits(0, "fuzz " + Field("rare.txtpb") + " --explore --runs 100");
 }
