@@ -21,7 +21,9 @@ class QueueAccount {
     std::optional<std::uint32_t> member{};      // it sends only to this one
     bool is_outer = false;
   };
-  QueueAccount(const tiers::QueueConfig& config, Role role) : config_(&config), role_(role) {}
+  QueueAccount(const tiers::QueueConfig& config, Role role) : config_(&config), role_(role) {
+    if (role.receivers != nullptr) connected_.resize(role.receivers->nodes().count);
+  }
 
   [[nodiscard]] const Role& role() const { return role_; }
   [[nodiscard]] bool is_persistent() const { return config_->persistent; }
@@ -191,6 +193,8 @@ class QueueAccount {
     const auto sent =
         std::ranges::find_if(exports, [&](const auto& one) { return one.message->sequence == f.sequence; });
     request.to = sent != exports.end() ? sent->to : facts::kNobody;
+    if (role_.receivers != nullptr && role_.receivers->nodes().Contains(request.to))
+      connected_[role_.receivers->nodes().MemberOf(request.to)] = moment.now;
     request.sequence = f.sequence;
     request.outcome.reset();
     request.member_failed = request.member_refused = false;
@@ -213,7 +217,7 @@ class QueueAccount {
 
   void TellUnconnected(const Moment& moment) const {
     for (std::uint32_t member = 0; role_.receivers != nullptr && member < role_.receivers->nodes().count; ++member) {
-      if (role_.member.value_or(member) == member) role_.receivers->TellUnconnected(member, moment);
+      if (role_.member.value_or(member) == member) role_.receivers->TellUnconnected(member, connected_[member], moment);
     }
   }
 
@@ -254,7 +258,8 @@ class QueueAccount {
   std::uint64_t level_{}, bytes_{};
   std::uint64_t waiting_{};  // spans that no consumer has taken
   core::List<Request> sending_;
-  LocalTime idle_since_ = kNever;  // spans wait although a consumer is free
+  core::List<LocalTime> connected_;  // by receiver: when an attempt was last sent to it
+  LocalTime idle_since_ = kNever;    // spans wait although a consumer is free
 };
 
 }  // namespace tools::witness

@@ -62,11 +62,13 @@ class ReceiverStates {
 
   // An attempt has found no connection to this member. A back-off is 1 s plus 0.6 times the earlier ones, with a jitter
   // of a fifth (gRPC, "Connection Backoff Protocol"). So it is below 1.2 s plus the outage. HTTP has none.
-  void TellUnconnected(std::uint32_t member, const Moment& moment) const {
+  // The back-off begins anew with each connection, and the queue last had one at `connected`.
+  void TellUnconnected(std::uint32_t member, LocalTime connected, const Moment& moment) const {
     constexpr std::chrono::milliseconds kFirst{1200}, kLongest{144'000};
     const std::optional<Period>& trouble = members_[member].trouble;
     if (!trouble) return moment.Tell(facts::WaitContinues{WaitKind::kConnection, Duration::max(), {}});
-    const Duration backoff = std::min<Duration>(kFirst + (trouble->last - trouble->first), kLongest);
+    const Duration outage = trouble->last - std::clamp(connected, trouble->first, trouble->last);
+    const Duration backoff = std::min<Duration>(kFirst + outage, kLongest);
     const bool is_http = config_->queue.transport == tiers::Transport::kHttp;
     moment.Tell(
         facts::WaitContinues{WaitKind::kConnection, moment.now - trouble->last, is_http ? Duration{} : backoff});
