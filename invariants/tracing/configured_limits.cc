@@ -21,7 +21,8 @@ constexpr std::array kAmounts{
     "the number of errors that a waiting sender was not told of",
     "the number of requests in which a persistent queue differs from its disk",
     "the number of spans that a standby got although the exporter before it had not failed them",
-    "the number of spans that an exporter failed and its standby did not get"};
+    "the number of spans that an exporter failed and its standby did not get",
+    "the number of spans that follow a decision which the sampler had to forget"};
 
 struct ConfiguredLimits {
   static constexpr Traits kTraits = kBackstop;

@@ -38,16 +38,19 @@ class SamplerAccount {
     ingested_->span.spans = trace->spans.spans;
   }
 
-  // A late span makes a cached decision the newest.
+  // A late span makes a cached decision the newest. Any other decision must still be in memory.
   void Follow(const facts::ProcessorChanged& f, const Moment& moment) {
     ExpectNoDecision(moment);
     tier_->Enter(f);
     Past* const past = past_.Find(core::FingerprintOf(f.trace));
     if (past != nullptr && past->use != 0) {
       past->use = ++UsesOf(past->keep);
-    } else {
-      for (std::uint64_t& uses : uses_) ++uses;
+      return;
     }
+    for (std::uint64_t& uses : uses_) ++uses;
+    // A peer may have handed the decision over, and this account may have forgotten that it is cached.
+    const bool may_know = memory_.Find(f.trace) != nullptr || config_->hand_over || !past_.older.empty();
+    if (!may_know) moment.TellAmount(Amount::kFollowersOfForgotten, 1, 0);
   }
 
   [[nodiscard]] LossGround GroundOfSize(const facts::TraceId& id) {

@@ -122,7 +122,8 @@ struct AmountSeen {
     kHiddenErrors,
     kUnjournaled,
     kNeedlessFailovers,
-    kMissedFailovers
+    kMissedFailovers,
+    kFollowersOfForgotten
   };
   Kind kind{};
   std::uint64_t amount{}, most{};
