@@ -83,7 +83,9 @@ class Storm {
           scenario_.mutable_swarm()->add_without("disk_full");
         DrawDelays();
         for (const Tier& tier : tiers()) DrawStops(tier);
-        if (draw_.Chance(50)) return;
+        const bool allows_others = draw_.Chance(50);
+        for (Tier& tier : *scenario_.mutable_traces()->mutable_tiers()) DrawFailingDrain(tier);
+        if (allows_others) return;
     }
     ExcludeAllBut({});
   }
@@ -118,6 +120,20 @@ class Storm {
     if (draw_.Chance(20)) DrawRecurring("disk_full", DrawTarget(tier));
     if (draw_.Chance(50) && tier.disk_faults()) DrawRecurring("wipe", DrawTarget(tier));
     if (draw_.Chance(40) && tier.tail_sampling().hand_over()) Roll(tier, draw_.Length(500ms, 2s));
+  }
+
+  // Independent faults seldom let a tier drain while its exports fail. The fate of a request then depends on the kind
+  // of its queue, and on whether it may be retried.
+  void DrawFailingDrain(Tier& tier) {
+    if (tier.exporters().empty() || !draw_.Chance(20)) return;
+    if (draw_.Chance(50) && !conditions_.durable)
+      tier.mutable_exporters(0)->mutable_retry_on_failure()->set_enabled(false);
+    const std::string target = "tier:" + tier.name();
+    const Duration at = draw_.Length(1s, 4s);
+    const Duration backlog = draw_.Length(200ms, 1s);
+    const Duration drain = 2 * conditions_.timeout;
+    AddWindow("partition", at, backlog + drain, target);
+    AddWindow("shutdown", at + backlog, drain, target, {{"deadline", core::FormatDuration(drain)}});
   }
 
   void DrawRestarts() {
