@@ -228,8 +228,9 @@ absl::StatusOr<scenarios::LoadedScenario> Draw(const Experiment& experiment, std
     if (!open.has_workload() && open.expect().availability().empty()) open.mutable_traces();
   }
   const Protocol& protocol = *experiment.protocol;
-  // A protocol without collectors, or with a workload of its own, gets clients unless the scenario has traces.
-  if ((!protocol.collect || !protocol.workload.empty()) && !open.has_traces()) open.mutable_workload();
+  // A protocol with a workload of its own is compared by that workload, unless the scenario has traces.
+  const bool needs_clients = !protocol.collect || (is_compared && !protocol.workload.empty());
+  if (needs_clients && !open.has_traces()) open.mutable_workload();
   // The limit is meant for clients, unless the scenario asks for collectors.
   if (!open.expect().availability().empty() && !open.has_traces() && !open.swarm().tiers()) open.mutable_workload();
   scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);

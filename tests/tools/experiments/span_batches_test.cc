@@ -63,12 +63,10 @@ TEST(SpanBatches, CommittingOnSilenceBreaksAtomicity) {
       "--set cluster.config.election_timeout=400ms..600ms");
 }
 
-TEST(SpanBatches, ASwarmDrawsSpansOnlyIfItHasTraces) {
-  EXPECT_THAT(
-      Passes("run " FAULTLINE_SOURCE_DIR "/tests/mutants/batch_collectors/span_swarm.txtpb --seeds 1..20 --verbose"),
-      HasSubstr("trace-completeness"));
-  EXPECT_THAT(Passes("run swarm --set cluster.protocol=batch_collectors --seeds 1..10"),
-              testing::Not(HasSubstr("trace-completeness")));
+TEST(SpanBatches, ASwarmDrawsSpansUnlessItHasClients) {
+  const std::string swarm = "run swarm --set cluster.protocol=batch_collectors --seeds 1..10 --verbose";
+  EXPECT_THAT(Passes(swarm), HasSubstr("trace-completeness"));
+  EXPECT_THAT(Passes(swarm + " --set workload.clients=2"), testing::Not(HasSubstr("trace-completeness")));
 }
 
 TEST(SpanBatches, CompareLeavesOutTheBarrierWithoutSpans) {
