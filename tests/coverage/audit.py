@@ -30,6 +30,7 @@ class Campaign(NamedTuple):
     shared: tuple[str, ...] = ()  # folders of protocols/ that it must cover too
     parts: tuple[str, ...] = ()  # its own files that are not named after it
     unused: str = ""  # what its campaign is right to leave unused
+    least_percent: int = LEAST_PERCENT
 
 
 CAMPAIGNS = {
@@ -40,9 +41,9 @@ CAMPAIGNS = {
     "gossip": Campaign(3000, ("convergence",)),
     "causal_broadcast": Campaign(2000),
     "swim": Campaign(1500),
-    "async_replication": Campaign(1500),
+    "async_replication": Campaign(7000),
     "ntp": Campaign(1000),
-    "fenced_lock": Campaign(1500),
+    "fenced_lock": Campaign(1500, least_percent=93),  # five of its few lines only label pictures
     "barrier": Campaign(1500),
     "saga": Campaign(1500),
     # It shares the coordination service with protocols that open sessions.
@@ -143,7 +144,8 @@ def read_reasons(text: str) -> list[Reason]:
     return reasons
 
 
-def problems_of(subject: str, counts: dict[Line, int], reasons: list[Reason]) -> list[str]:
+def problems_of(subject: str, counts: dict[Line, int], reasons: list[Reason],
+                least_percent: int = LEAST_PERCENT) -> list[str]:
     if not counts:
         return [f"{subject}: no line has a counter"]
     missed = sorted(line for line, count in counts.items() if count == 0)
@@ -151,8 +153,8 @@ def problems_of(subject: str, counts: dict[Line, int], reasons: list[Reason]) ->
     print(f"{subject}: {ran} of {len(counts)} lines ran, {100 * ran / len(counts):.1f} %", flush=True)
     problems = [f"protocols/{line.file}:{line.number}: did not run, and has no reason: {line.text}" for line in missed
                 if not any(reason.file == line.file and reason.text in line.text for reason in reasons)]
-    if 100 * ran < LEAST_PERCENT * len(counts):
-        problems.append(f"{subject}: less than {LEAST_PERCENT} % of the lines ran")
+    if 100 * ran < least_percent * len(counts):
+        problems.append(f"{subject}: less than {least_percent} % of the lines ran")
     return problems
 
 
@@ -174,7 +176,7 @@ def audit(protocol: str, build: Path, reasons: list[Reason]) -> list[str]:
     counts = counts_in(work)
     for subject, pattern in subjects_of(protocol).items():
         own = {line: count for line, count in counts.items() if re.match(pattern, line.file)}
-        problems += problems_of(subject, own, reasons)
+        problems += problems_of(subject, own, reasons, CAMPAIGNS[protocol].least_percent)
     return problems
 
 
