@@ -265,6 +265,7 @@ struct NodeOf {
   void On(Timer timer, Env& env) {
     switch (timer) {
       case Timer::kNotify:
+        if (ballot.silent.GivesIn(env.config().init_limit)) return Look(env);
         env.Arm(Timer::kNotify, OneTick(env));
         return NotifyAll(env);  // repeats lost notifications, and reaches servers that have restarted
       case Timer::kSettle:
@@ -296,8 +297,8 @@ struct NodeOf {
     } else if (m.round > ballot.round) {
       ballot.round = m.round;
       looking->BeginRound();
-      Support(std::max(m.vote, OwnVote(env)), env);
-    } else if (ballot.vote < m.vote) {
+      Support(OwnVote(env) < m.vote && !ballot.silent.Ignores(m.vote) ? m.vote : OwnVote(env), env);
+    } else if (ballot.vote < m.vote && !ballot.silent.Ignores(m.vote)) {
       Support(m.vote, env);
     }
     looking->Record(ReceivedVote{from, m.vote});
@@ -603,6 +604,7 @@ struct NodeOf {
   // goes to phase 0").
   void Look(Env& env) {
     Part(env);
+    NoteEndOfRole();
     // Pending requests have an unknown outcome: they may be lost with the old leader, or take effect later.
     replica.GiveUpWaiting(env);
     reads.GiveUp(env);
@@ -612,6 +614,15 @@ struct NodeOf {
     env.Arm(Timer::kNotify, OneTick(env));
     Support(OwnVote(env), env);
     Consider(env);
+  }
+
+  void NoteEndOfRole() {
+    ballot.silent.ticks.reset();
+    const auto* following = std::get_if<Following>(&role);
+    const auto* leading = std::get_if<Leading>(&role);
+    if (following != nullptr && following->stage == Stage::kConnected) ballot.silent.Add(following->leader);
+    const bool had_quorum = leading != nullptr && leading->epoch != Epoch{};
+    if (had_quorum || (following != nullptr && following->stage > Stage::kConnected)) ballot.silent = {};
   }
 
   // Changes our vote. Voters that agreed with the previous vote may not agree with this one.

@@ -7,6 +7,7 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 
 #include "protocols/consensus/zab/messages.h"
 #include "protocols/consensus/zab/tally.h"
@@ -25,10 +26,40 @@ bool IsQuorum(std::uint32_t voters, Has&& has) {
   return IsMajority(count, voters);
 }
 
+// The servers that won our recent elections, and then never answered.
+//
+// Suppose that n3 has the best vote, and reaches only n2. The others hear that vote from n2 and elect n3, which never
+// sees a quorum. Each further election would end alike, although they are a connected majority. So after a few such
+// elections, a node ignores the votes for those servers. That is safe, since any vote is only a guess.
+struct SilentWinners {
+  static constexpr std::uint32_t kMostElections = 3;
+
+  core::List<NodeId> servers;
+  std::uint32_t elections{};           // in a row that they have won
+  std::optional<std::uint32_t> ticks;  // since this election first ignored a vote
+
+  void Add(NodeId winner) {
+    if (std::ranges::count(servers, winner) == 0) servers.push_back(winner);
+    ++elections;
+  }
+  bool Ignores(const Vote& vote) {
+    if (elections < kMostElections || std::ranges::count(servers, vote.leader) == 0) return false;
+    if (!ticks) ticks = 0;
+    return true;
+  }
+  // A quorum may need an ignored server. True if this election has lasted `limit` ticks: the next one ignores nobody.
+  bool GivesIn(std::uint32_t limit) {
+    if (!ticks || ++*ticks < limit) return false;
+    elections = kMostElections - 1;
+    return true;
+  }
+};
+
 // This node's vote and its election round. Kept while it follows or leads, to answer nodes that are still looking.
 struct Ballot {
   std::uint64_t round{};
   Vote vote;
+  SilentWinners silent{};
 };
 
 // The notification of a voter that has finished its election.
