@@ -17,7 +17,7 @@ namespace {
 
 struct JustifiedRepeats {
   static constexpr Traits kTraits = kBackstop;
-  static constexpr std::string_view kNoOccasion = "no tier sent a span, and no protocol executed an export";
+  static constexpr std::string_view kNoOccasion = "no tier sent a span, and no prompt protocol executed an export";
   using OptionalFacts = std::variant<facts::ExecutionsBounded, facts::EntryApplied, facts::UpdateIssued>;
 
   struct Export {

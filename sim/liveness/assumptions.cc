@@ -6,6 +6,7 @@
 
 #include "protocols/core/params.h"
 #include "sim/fault.h"
+#include "sim/liveness/health.h"
 #include "sim/liveness/time_bounds.h"
 #include "sim/plan.h"
 
@@ -52,8 +53,14 @@ bool IsLight(const LinkPlan& link) {
 }  // namespace
 }  // namespace assumptions
 
+const Assumption* FirstBroken(const Plan& plan, std::initializer_list<const Assumption*> assumptions) {
+  const auto* const broken =
+      std::ranges::find_if(assumptions, [&](const Assumption* one) { return !one->is_met(plan); });
+  return broken == assumptions.end() ? nullptr : *broken;
+}
+
 bool MeetsAll(const Plan& plan, std::initializer_list<const Assumption*> assumptions) {
-  return std::ranges::all_of(assumptions, [&](const Assumption* assumption) { return assumption->is_met(plan); });
+  return FirstBroken(plan, assumptions) == nullptr;
 }
 
 constexpr Assumption kNotLeftOut{"not_left_out", "to be absent from expect.without, to which --explore adds", ""};
@@ -94,7 +101,7 @@ constexpr Assumption kDriftWithinLease{
     }};
 
 constexpr Assumption kLosslessMembers{
-    "lossless_members", "links between members without cluster.network.loss",
+    "lossless_members", "links between members without cluster.network.loss, loss_burst, corrupt or a queue that drops",
     "Lost heartbeats may rightly depose a leader, and these rules count all elections and messages of a long time.",
     [](const Plan& plan) { return !IsLossy(plan.peer); }};
 
@@ -112,7 +119,7 @@ constexpr Assumption kModerateLoss{
     }};
 
 constexpr Assumption kLightLoss{
-    "light_loss", "a cluster.network.loss of at most 2 %",
+    "light_loss", "a cluster.network.loss of at most 2 %, corrupt packets included, and no long loss_burst",
     "A lost packet excuses the nodes at its ends, so with more loss nearly every failure would be excused.",
     [](const Plan& plan) { return assumptions::IsLight(plan.peer); }};
 
@@ -185,6 +192,19 @@ constexpr Assumption kShortQueuesOfCallers{
     "short_queues_of_callers", "links of the callers with so much bandwidth that no packet waits long",
     "A request that waits for its link may time out through no fault of its node.",
     [](const Plan& /*plan*/) { return true; }};
+
+constexpr Assumption kPerfectLinksOfCallers{
+    "perfect_links_of_callers", "links of the callers that lose no packet and have no bandwidth",
+    "The rule counts every failed request, and has no excuse for a lost or queued packet.",
+    [](const Plan& plan) { return !IsLossy(CallersLink(plan)) && CallersLink(plan).bandwidth == 0; }};
+
+constexpr Assumption kFewEndpoints{
+    "few_endpoints", "at most 256 nodes and callers, or no faults",
+    "With more, the search for a connected majority would take too long.", [](const Plan& plan) {
+      std::uint32_t endpoints = plan.nodes + CallersOf(plan);
+      for (const TierPlan& tier : plan.tiers) endpoints += tier.nodes;
+      return endpoints <= Health::kMostEndpoints || (plan.windows ? plan.windows->empty() : plan.faults.empty());
+    }};
 
 constexpr Assumption kRoomForCallers{
     "room_for_callers", "no more callers than cluster.config has sessions and room for",

@@ -48,6 +48,8 @@ struct Exclusion {
   bool operator==(const Exclusion&) const = default;
 };
 
+// Null if the plan meets them all.
+const Assumption* FirstBroken(const Plan& plan, std::initializer_list<const Assumption*> assumptions);
 bool MeetsAll(const Plan& plan, std::initializer_list<const Assumption*> assumptions);
 
 // The scenario does not name the invariant in `expect.without`.
@@ -82,6 +84,8 @@ extern const Assumption kCallers;
 extern const Assumption kDirectCallers;
 extern const Assumption kLightLossOfCallers;
 extern const Assumption kShortQueuesOfCallers;
+extern const Assumption kPerfectLinksOfCallers;
+extern const Assumption kFewEndpoints;
 extern const Assumption kRoomForCallers;
 extern const Assumption kPatientCallers;
 extern const Assumption kAnswerBeforeTimeout;

@@ -24,13 +24,16 @@ bool MayHaveQueuesLeft(const Physics& physics) {
 
 bool CanBeCalm(const Plan& plan) { return MeetsAll(plan, {&kCallers, &kNoOrders, &kNoObstacle}) && IsTimely(plan); }
 
+const Assumption* BrokenForServedShare(const Plan& plan) {
+  return FirstBroken(plan, {&kPerfectLinksOfCallers, &kCallersMoveOn, &kRoomForCallers, &kPatientCallers});
+}
+
 std::optional<facts::Calm> CalmAfter(core::TrueTime aftermath, const Plan& plan, const Physics& physics) {
   if (!CanBeCalm(plan) || MayHaveQueuesLeft(physics)) return std::nullopt;
   for (std::uint32_t node = 0; node < physics.members; ++node) {
     if (!physics.Intact(node)) return std::nullopt;
   }
-  const bool has_patient_callers = !IsLossy(CallersLink(plan)) && CallersLink(plan).bandwidth == 0 &&
-                                   MeetsAll(plan, {&kCallersMoveOn, &kRoomForCallers, &kPatientCallers});
+  const bool has_patient_callers = BrokenForServedShare(plan) == nullptr;
   return facts::Calm{std::max(physics.now, aftermath) + plan.patience, plan.patience, physics.members,
                      has_patient_callers};
 }

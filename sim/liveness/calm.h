@@ -13,6 +13,8 @@ namespace sim {
 
 // Whether callers load a timely cluster, and give it no orders.
 bool CanBeCalm(const Plan& plan);
+// The assumption for lack of which the share of served requests says nothing, even in a calm period; null: none.
+const Assumption* BrokenForServedShare(const Plan& plan);
 
 // Whether a fault has had effects whose duration depends on the load.
 bool MayHaveQueuesLeft(const Physics& physics);

@@ -224,15 +224,19 @@ Duration LongestStall(const Plan& plan, LoadSoFar load) {
   return std::max(plan.settle, SettleAfter(plan, load, {}).needed);
 }
 
+// Tiers may refuse exports even if the cluster is healthy, and a caller that stays may know no node of the majority.
+const Assumption* BrokenForService(const Plan& plan) {
+  if (plan.serve_within != Duration{}) return nullptr;
+  return FirstBroken(plan, {&kDirectCallers, &kCallersMoveOn, &kKnownRecoveryTimeout});
+}
+
 // "Fully functional as long as any majority of the servers are operational and can communicate with each other and with
 // clients" (Raft, §2), with a time bound. Elections may fail a few times, and each step of one takes a round trip and a
 // sync. A client may try every other node before it reaches the leader.
 Duration ServeWithin(const Plan& plan, LoadSoFar load) {
   constexpr std::uint64_t kAttempts = 10;
   if (plan.serve_within != Duration{}) return plan.serve_within;
-  if (!plan.tiers.empty()) return {};    // tiers may refuse exports even if the cluster is healthy
-  if (plan.regional_exports) return {};  // an application may not know any node of the majority
-  if (plan.patience == Duration{} || AskAgain(plan) == Duration{} || plan.workload.sticky) return {};
+  if (BrokenForService(plan) != nullptr || AskAgain(plan) == Duration{}) return {};
   return Times(kAttempts, plan.patience + AnswerOf(plan).longest) +
          std::max(Times(plan.nodes, AskAgain(plan)), Attempts(plan)) + CatchUp(plan, load);
 }

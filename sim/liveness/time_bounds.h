@@ -63,6 +63,8 @@ core::Duration SpreadWithin(const Plan& plan, LoadSoFar load);
 const Assumption* BrokenForSpread(const Plan& plan);
 // The bound of livelock-freedom.
 core::Duration LongestStall(const Plan& plan, LoadSoFar load);
+// The assumption without which majority-serves has no bound; null: none.
+const Assumption* BrokenForService(const Plan& plan);
 // The bound of majority-serves. 0: there is none.
 core::Duration ServeWithin(const Plan& plan, LoadSoFar load);
 

@@ -20,6 +20,7 @@ MAY_NAME_INVARIANTS = {
     "sim/run.cc": "no-crash can hold without any fact",
     "tools/binding/availability.cc": "it judges availability from the engine's counts, after the run",
     "tools/binding/availability.h": "it defines kAvailability",
+    "tools/binding/backstops.cc": "two invariants get their bound in a fact that every run has",
     "tools/binding/bound.cc": "a run until a violation of availability must reach its end",
     "tools/binding/span_account.cc": "it judges the limits on the account, which needs the verdict on completeness",
     "tools/commands/fuzz_command.cc": "JUnit has the totals of spans in the test of completeness",

@@ -7,7 +7,7 @@
 namespace tools {
 
 // Removes each backstop that checked nothing, or whose violation another one replaced, unless the plan names it.
-// Report::not_judged gets the former.
+// Report::not_judged gets the former, and each invariant that a setting has left without its bound.
 void DropIdleBackstops(const sim::Plan& plan, sim::Report& report);
 
 }  // namespace tools

@@ -89,8 +89,8 @@ std::vector<Breach> Breaches() {
        {"cluster.protocol=virtual_synchrony", "cluster.disk.sync_latency=bimodal 1ms..2ms slow 0.1% 400ms..500ms",
         "workload.timeout=10s"}},
       {{"no_orders"}, {"workload.transfers=1%"}},
-      {{"light_loss_of_callers"}, {"cluster.clients.loss=3%"}},
-      {{"short_queues_of_callers"}, {"cluster.clients.bandwidth=10kB/s"}},
+      {{"light_loss_of_callers", "perfect_links_of_callers"}, {"cluster.clients.loss=3%"}},
+      {{"short_queues_of_callers", "perfect_links_of_callers"}, {"cluster.clients.bandwidth=10kB/s"}},
       {{"room_for_callers"}, {"cluster.config.sessions=1"}},
       {{"answer_before_timeout"}, {"workload.timeout=100ms"}},
       {{"answer_before_timeout", "patient_callers"}, {"workload.timeout=20ms"}},
@@ -149,7 +149,8 @@ TEST(Exclusions, AnInvariantThatIsRequiredSaysWhatItNeeds) {
     return std::ranges::find(report.monitors, name, &sim::MonitorReport::name)->explanation;
   };
   EXPECT_EQ(explanation("stable-leader", "cluster.network.loss=1%"),
-            "not applicable: it needs links between members without cluster.network.loss");
+            "not applicable: it needs links between members without cluster.network.loss, loss_burst, corrupt or a "
+            "queue that drops");
   EXPECT_THAT(explanation("member-catches-up", "cluster.network.bandwidth=20kB/s"),
               HasSubstr("not applicable: it needs a cluster.network.bandwidth so far above the load"));
   EXPECT_EQ(explanation("leader-kept", "cluster.config.pre_vote=off"),

@@ -50,6 +50,18 @@ TEST_F(NotJudged, IsSaidOfOneRunOfManyAndOfACampaign) {
     EXPECT_THAT(Said("run", std::string("--set cluster.network.") + harmless), Not(HasSubstr("member-serves")));
 }
 
+TEST_F(NotJudged, NamesTheSettingThatLeavesARuleWithoutItsBound) {
+  const auto said = [this](const std::string& sets) { return Said("run", "--format json " + sets); };
+  const auto entry = [](const std::string& name, const std::string& assumption) {
+    return HasSubstr(R"({"name":")" + name + R"(","kind":"setting","assumption":")" + assumption);
+  };
+  EXPECT_THAT(said("--set workload.sticky=true"), entry("majority-serves", "callers_move_on"));
+  EXPECT_THAT(said("--set workload.clients=260 --set workload.think=2s"), entry("majority-serves", "few_endpoints"));
+  EXPECT_THAT(said("--set cluster.network.latency=1ms..3ms --set cluster.network.bandwidth=1GB/s"),
+              entry("served-share", "perfect_links_of_callers"));
+  EXPECT_THAT(said(""), Not(entry("majority-serves", "")));
+}
+
 TEST(TimeBoundOfSpans, IsNamedOnlyIfTheRunLacksIt) {
   const auto said = [](const std::string& options) {
     return harness::Faultline("run flagship --set cluster.nodes=3 " + options).out;
@@ -85,7 +97,7 @@ TEST_F(NotJudged, CoverageListsNoRoleOrPhaseThatCannotOccur) {
 
 TEST(ListInvariant, GivesItsAssumptions) {
   EXPECT_THAT(harness::Faultline("list stable-leader").out,
-              HasSubstr("needs links between members without cluster.network.loss\n"));
+              HasSubstr("needs links between members without cluster.network.loss,"));
 }
 
 RuleCoverage CoverageOf(int judged, int excluded) {
