@@ -29,7 +29,7 @@ class Campaign(NamedTuple):
     runs: int  # at most 30 processor seconds of the release build
     shared: tuple[str, ...] = ()  # folders of protocols/ that it must cover too
     parts: tuple[str, ...] = ()  # its own files that are not named after it
-    unused: str = ""  # what its campaign is right to leave unused
+    unused: str = ""  # the parts that its campaign rightly leaves unused
     least_percent: int = LEAST_PERCENT
 
 

@@ -55,8 +55,8 @@ class GivenLoads(unittest.TestCase):
 
     def test_a_thin_link_of_the_callers_does_not_slow_the_protocol(self) -> None:
         self.assert_holds("thin-clients", 30, "--explore")
-        idle = [run for run in runs_of("thin-exports", 30, "--explore") if run["verdict"] != "holds"]
-        self.assertLessEqual(len(idle), 1)
+        idle = [run for run in runs_of("thin-exports", 210, "--explore") if run["verdict"] != "holds"]
+        self.assertLessEqual(len(idle), 210 // 30)  # generous timers and a short retry may meet by chance
 
     def test_a_need_that_given_values_break_leaves_the_other_needs(self) -> None:
         self.assert_holds("small-batches", 40, "--explore")

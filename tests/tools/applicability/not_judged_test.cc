@@ -64,7 +64,9 @@ TEST_F(NotJudged, NamesTheSettingThatLeavesARuleWithoutItsBound) {
 
 TEST(TimeBoundOfSpans, IsNamedOnlyIfTheRunLacksIt) {
   const auto said = [](const std::string& options) {
-    return harness::Faultline("run flagship --set cluster.nodes=3 " + options).out;
+    return harness::Faultline("run flagship --set cluster.nodes=3 --set cluster.config.election_timeout=1s..2s " +
+                              options)
+        .out;
   };
   const std::string bound = R"("name":"the time bound of trace-completeness",)";
   EXPECT_THAT(said("--format json --set cluster.network.bandwidth=1GB/s"), Not(HasSubstr(bound)));

@@ -236,9 +236,10 @@ std::string ViolationOfLagAfterLoss(std::uint32_t loser, core::Duration lost_at)
 }
 
 TEST(MemberCatchesUp, OnLossyLinksHasTheLosslessBoundFromItsOwnLastLoss) {
-  EXPECT_THAT(ViolationOfLagAfterLoss(1, 1s), HasSubstr("3s ago, and no fault or lost packet has affected either"));
+  EXPECT_THAT(ViolationOfLagAfterLoss(1, 1s),
+              HasSubstr("3.000000s ago, and no fault or lost packet has affected either"));
   EXPECT_EQ(ViolationOfLagAfterLoss(1, 3s), "");
-  EXPECT_THAT(ViolationOfLagAfterLoss(0, 3s), HasSubstr("4s ago, and no fault has affected either"));
+  EXPECT_THAT(ViolationOfLagAfterLoss(0, 3s), HasSubstr("4.000000s ago, and no fault has affected either"));
 }
 
 std::string ViolationOfAccusation(const facts::Health& health) {

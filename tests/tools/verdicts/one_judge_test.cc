@@ -35,7 +35,7 @@ TEST_F(OneJudge, OneTypedSeedMustStoreASpanAlsoIfTheScenarioIsPooled) {
 }
 
 TEST_F(OneJudge, APooledRunWhoseSettingsLoseEverySpanIsUntested) {
-  const std::string campaign = "fuzz " + Field("nothing.txtpb") + " --set expect.pooled=true --runs 3";
+  const std::string campaign = "fuzz " + Field("nothing.txtpb") + " --set expect.pooled=true --set faults= --runs 3";
   const std::string out = Exits(2, campaign);
   EXPECT_THAT(out, AllOf(HasSubstr("untested    3 runs"), Not(HasSubstr("undecided"))));
 }
