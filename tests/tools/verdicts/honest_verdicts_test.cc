@@ -93,7 +93,7 @@ TEST_F(HonestVerdicts, ChangedTracesStartANewCampaign) {
 
 TEST_F(HonestVerdicts, ServiceWithoutABoundIsNotChecked) {
   EXPECT_THAT(Exits(0, "run slow_heartbeat --set workload.sticky=true --set run.duration=60s --keep-going --verbose"),
-              ContainsRegex("majority-serves +not exercised[^\n]*workload.sticky"));
+              HasSubstr("majority-serves: they need callers without workload.sticky"));
 }
 
 TEST_F(HonestVerdicts, StickyClientsAtARemovedMemberShowNoLivelock) {
