@@ -1,30 +1,64 @@
 // Prepared locks: a participant never has two prepared transactions that conflict, also across its restarts.
 #include "invariants/by_node.h"
 #include "invariants/coordination/coordination_view.h"
+#include "protocols/core/fingerprint_map.h"
 
 namespace invariants::prepared_locks {
 namespace {
 
+// The locks of one participant. They are counted by key, since it may have very many prepared transactions.
+struct Locks {
+  struct Holders {
+    std::int64_t readers{}, writers{};
+  };
+  core::Map<facts::TransactionId, core::List<facts::Change>> prepared;
+  core::FingerprintMap<Holders> keys;
+
+  [[nodiscard]] bool Blocks(const facts::Change& change) const {
+    const Holders* const holders = keys.Find(core::FingerprintOf(change.key));
+    return holders != nullptr && (holders->writers > 0 || (change.amount != 0 && holders->readers > 0));
+  }
+  void Take(const facts::TransactionPrepared& f) {
+    for (const facts::Change& change : f.changes) {
+      prepared[f.id].push_back(change);
+      ++CountOf(change);
+    }
+  }
+  void Release(const facts::TransactionId& id) {
+    const auto held = prepared.find(id);
+    if (held == prepared.end()) return;
+    for (const facts::Change& change : held->second) --CountOf(change);
+    prepared.erase(held);
+  }
+
+ private:
+  std::int64_t& CountOf(const facts::Change& change) {
+    Holders& holders = keys[core::FingerprintOf(change.key)];
+    return change.amount == 0 ? holders.readers : holders.writers;
+  }
+};
+
 struct PreparedLocks {
-  ByNode<core::List<facts::TransactionPrepared>> prepared;
+  ByNode<Locks> locks;
 
   Ruling On(core::NodeId node, const facts::TransactionPrepared& f) {
-    for (const facts::TransactionPrepared& other : prepared[node]) {
-      for (const facts::Change& held : other.changes) {
-        if (std::ranges::any_of(f.changes, [&](const facts::Change& change) { return Conflict(change, held); }))
-          return Ruling::Broken(
-              core::Texts(node, " prepares ", f.id, " while ", other.id, " locks the key ", held.key));
+    for (const facts::Change& change : f.changes) {
+      if (!locks[node].Blocks(change)) continue;
+      for (const auto& [other, changes] : locks[node].prepared) {
+        if (std::ranges::any_of(changes, [&](const facts::Change& held) { return Conflict(change, held); }))
+          return Ruling::Broken(core::Texts(node, " prepares ", f.id, " while ", other, " locks the key ", change.key));
       }
     }
-    prepared[node].push_back(f);
+    locks[node].Take(f);
     return Ruling::Fine();
   }
   Ruling On(core::NodeId node, const facts::TransactionFinished& f) {
-    core::EraseIf(prepared[node], [&](const facts::TransactionPrepared& other) { return other.id == f.id; });
+    locks[node].Release(f.id);
     return Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::ParticipantRecovered& f) {
-    prepared[node] = f.prepared;
+    locks[node] = {};
+    for (const facts::TransactionPrepared& transaction : f.prepared) locks[node].Take(transaction);
     return Ruling::Noted();
   }
 };
