@@ -88,6 +88,12 @@ TEST(Judge, NamesAShortElectionTimeoutAlthoughTheClientsTimeOutToo) {
   EXPECT_EQ(FalseAlarmIn({.settings = {slow_disk}}), "");
 }
 
+TEST(Judge, NamesAShortElectionTimeoutAlthoughLongerTimeoutsOutgrowABarriersWait) {
+  const Setting slow_links{{"cluster.protocol=batch_collectors", "run.quantum=100ms"}};
+  for (std::uint64_t seed = 880; seed < 890; ++seed)
+    EXPECT_EQ(FalseAlarmIn({.seed = seed, .settings = {slow_links}}), "") << seed;
+}
+
 RC_GTEST_PROP(Judge, PassesNoUnexcusedViolationAndNothingUndecided, ()) {
   const TypedScenario scenario = *AnyScenario();
   const tools::Experiment experiment = scenario.Prepare().value();

@@ -126,6 +126,9 @@ class RiskFinder {
     OfProgress(ShortTimeout(protocol_, plan, answer.longest, compared_as),
                OnPlan([&protocol = protocol_, answer](sim::Plan& cured) {
                  LengthenTimeouts(protocol, answer.longest, cured);
+                 // Longer timeouts make requests longer, and clients that give up on them would hide the cure.
+                 const core::Duration request = RequestAmong(cured.workload.clients, cured, protocol.needs(cured));
+                 cured.workload.timeout = std::max(cured.workload.timeout, request);
                }));
   }
 

@@ -12,22 +12,23 @@
 namespace tools {
 namespace {
 
-std::string& ValueOf(const core::Needs& needs, const Protocol& protocol, sim::Plan& plan) {
+constexpr int kMostDoublings = 20;
+
+std::string& ValueOf(std::string_view name, const Protocol& protocol, sim::Plan& plan) {
   for (core::Parameter& parameter : plan.config) {
-    if (parameter.key == needs.timeout) return parameter.value;
+    if (parameter.key == name) return parameter.value;
   }
   const auto known = std::find_if(protocol.parameters.begin(), protocol.parameters.end(),
-                                  [&](const Parameter& parameter) { return parameter.name == needs.timeout; });
-  plan.config.push_back({std::string(needs.timeout), known == protocol.parameters.end() ? "" : known->fallback});
+                                  [&](const Parameter& parameter) { return parameter.name == name; });
+  plan.config.push_back({std::string(name), known == protocol.parameters.end() ? "" : known->fallback});
   return plan.config.back().value;
 }
 
 // Doubles the timeout until it allows an answer that takes `answer`, and returns that value. Another timeout may then
 // still be too short.
 std::optional<std::string> Enough(const Protocol& protocol, sim::Plan plan, core::Duration answer) {
-  constexpr int kMostDoublings = 20;
   const core::Needs before = protocol.needs(plan);
-  std::string& value = ValueOf(before, protocol, plan);
+  std::string& value = ValueOf(before.timeout, protocol, plan);
   for (int i = 0; i < kMostDoublings; ++i) {
     const absl::StatusOr<core::Between> timeout = core::ParseBetween(value);
     if (!timeout.ok()) return std::nullopt;
@@ -37,6 +38,24 @@ std::optional<std::string> Enough(const Protocol& protocol, sim::Plan plan, core
     if (after.answer.value_or(answer) >= answer || *before.answer >= answer / (2 << i)) return value;
   }
   return std::nullopt;
+}
+
+// A longer timeout may outgrow another duration, as `retry` does a barrier's `wait`. The obstacle then begins with the
+// name of that duration, which is doubled too.
+void KeepPace(const Protocol& protocol, sim::Plan& plan) {
+  sim::Plan longer = plan;
+  for (int i = 0; i < kMostDoublings; ++i) {
+    const std::string_view obstacle = protocol.needs(longer).obstacle;
+    if (obstacle.empty()) {
+      plan = std::move(longer);
+      return;
+    }
+    std::string& value = ValueOf(obstacle.substr(0, obstacle.find(' ')), protocol, longer);
+    const absl::StatusOr<core::Between> duration = core::ParseBetween(value);
+    if (!duration.ok()) return;
+    value = core::FormatBetween({2 * duration->min, 2 * duration->max});
+    if (!protocol.check(longer).ok()) return;
+  }
 }
 
 // "raft:reads=index:election_timeout=1s..2s"
@@ -54,12 +73,14 @@ sim::Delay AwaitedAnswer(sim::Plan plan) {
 }
 
 void LengthenTimeouts(const Protocol& protocol, core::Duration answer, sim::Plan& plan) {
+  const bool had_obstacle = !protocol.needs(plan).obstacle.empty();
   for (std::size_t tried = 0; tried < protocol.parameters.size(); ++tried) {
     const core::Needs needs = protocol.needs(plan);
     const auto enough = needs.answer.value_or(answer) < answer ? Enough(protocol, plan, answer) : std::nullopt;
-    if (!enough) return;
-    ValueOf(needs, protocol, plan) = *enough;
+    if (!enough) break;
+    ValueOf(needs.timeout, protocol, plan) = *enough;
   }
+  if (!had_obstacle) KeepPace(protocol, plan);
 }
 
 std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer,
