@@ -369,6 +369,7 @@ class Engine {
   EventKind last_kind_ = kSettle;
   std::uint32_t last_to_ = 0;
   std::vector<Inbox> inboxes_;  // inboxes: events that wait for a paused or busy node
+  bool carries_query_ = false;  // the current packet is of a reader, so its fate excuses no failed export
   bool serving_ = false;        // the current event comes from an inbox, so it has already arrived
   ClientGroup clients_;
   std::optional<CauseRecorder> causes_;  // only if requested

@@ -38,6 +38,7 @@ facts::Health Engine::HealthOfMembers() const {
 }
 
 void Engine::NoteLoss(std::uint32_t from, std::uint32_t to) {
+  if (carries_query_) return;
   callers_.outages.LostPacket(from, to, physics_.now);
   health_.disturbances().NoteLoss(from, to, physics_.now);
 }

@@ -298,6 +298,16 @@ struct ExportTimes {
   std::uint32_t applications = 0;
 };
 
+// The queries for traces; see protocols/collector/reader.h.
+struct ReadersPlan {
+  std::uint32_t traces = 200;
+  core::Duration first_pause = std::chrono::milliseconds(250);
+  core::Duration timeout = std::chrono::seconds(10);
+  // Each replaces a field of the backend's core::AnswerPromise.
+  std::optional<core::Duration> whole_within{}, horizon{};
+  std::optional<std::uint32_t> most_crashes{}, most_lost_nodes{};
+};
+
 // A protocol's `Config::OwesService`. Empty: a majority owes service.
 using ServiceRule = std::function<bool(const core::Healthy&)>;
 
@@ -390,6 +400,7 @@ struct Plan {
   bool is_typed_seed = false;                      // the scenario is explored, and this seed runs it as typed
   std::vector<Exclusion> exclusions{};   // the facts that its settings turn off; see tools/applicability/exclusions.h
   std::vector<Exclusion> provisional{};  // those that the run turns off if it shows their assumption to be broken
+  std::optional<ReadersPlan> readers{};
 };
 
 }  // namespace sim

@@ -29,4 +29,15 @@ std::uint32_t ServiceLevel::available_per_billion() const {
 const ServiceLevel* ServiceLevels::WorstOfFirstHop() const { return WorstLevel(services, true); }
 const ServiceLevel* ServiceLevels::WorstOfLaterHops() const { return WorstLevel(services, false); }
 
+void QueryCounts::Add(const QueryCounts& other) {
+  traces += other.traces;
+  answered += other.answered;
+  failed += other.failed;
+  short_answers += other.short_answers;
+  last_short = std::max(last_short, other.last_short);
+  until_whole.Add(other.until_whole);
+  lapses += other.lapses;
+  if (!lapsed_at || (other.lapsed_at && other.lapsed_at < lapsed_at)) lapsed_at = other.lapsed_at;
+}
+
 }  // namespace sim

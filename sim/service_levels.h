@@ -78,6 +78,24 @@ struct LateSpans {
   std::optional<core::Fingerprint> latest{};  // the one that took longest, or else one that never arrived
 };
 
+// The readers' queries. An answer is short if it lacks a span that was acknowledged before its query was sent.
+struct QueryCounts {
+  std::uint64_t traces = 0;    // that were queried
+  std::uint64_t answered = 0;  // in time, and without an error
+  std::uint64_t failed = 0;    // an error, or no answer within the timeout
+  std::uint64_t short_answers = 0;
+  std::optional<core::Duration> last_short{};  // the time of that answer
+  // For each trace with an answer: from the acknowledgement of the span that its last short answer lacked, until the
+  // next whole answer. It is 0 without a short answer, and Delays::kNever if no whole one followed.
+  Delays until_whole{};
+  std::optional<core::Fingerprint> a_missing_span{};  // a lost one, or else one of the last short answer
+  // The runs in which more nodes crashed than the promise allows, and the earliest time at which they had.
+  std::uint64_t lapses = 0;
+  std::optional<core::Duration> lapsed_at{};
+
+  void Add(const QueryCounts& other);
+};
+
 struct ServiceLevels {
   // The first is that of all requests at the first hop. Kinds, regions and later hops follow, if they had any request.
   std::vector<ServiceLevel> services{};
@@ -88,6 +106,7 @@ struct ServiceLevels {
   // Only with RunExtras::has_measures, since they need every record and packet serialised.
   std::optional<std::uint64_t> stored_bytes{};           // the journals of the cluster's nodes, at the end
   std::optional<std::uint64_t> bytes_between_regions{};  // of all packets, with their headers; unset without regions
+  std::optional<QueryCounts> queries{};                  // only with readers
 
   // The level with the most time in outages, among the kinds of the first hop, or among the later hops. Null: none.
   [[nodiscard]] const ServiceLevel* WorstOfFirstHop() const;

@@ -212,7 +212,9 @@ class World : public Engine {
   }
   // The protocol's own messages, timers and records. Those of collectors come after them in each variant.
   [[nodiscard]] std::vector<ProtocolPart> Parts() const {
-    if constexpr (kHasSubstrate) {
+    if constexpr (requires { typename decltype(N::substrate)::OwnTypes; }) {
+      return usage_.PartsOf<typename decltype(N::substrate)::OwnTypes>();
+    } else if constexpr (kHasSubstrate) {
       return usage_.PartsOf<decltype(N::substrate)>();
     } else if constexpr (MachineNode<N> || core::ProcessNode<N>) {
       return {};
@@ -739,6 +741,7 @@ class World : public Engine {
     if constexpr (kExports) {
       if (core::Rarely(N::RelaysExport(message)) && plan_->exporter.tcp)
         return PostOnAnyLink(from, to, std::move(message));
+      if (core::Rarely(N::IsOfReader(message))) return PostOfReader(from, to, std::move(message));
     }
     const Network::Flight flight = SendPlainly(from, to, kMessage, transport_.messages.next(), to);
     if (flight.outcome == Network::Flight::Outcome::kArrives) [[likely]] {
@@ -748,8 +751,19 @@ class World : public Engine {
     }
   }
 
+  [[gnu::cold, gnu::noinline]] void PostOfReader(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
+    carries_query_ = true;
+    PostOnAnyLink(from, to, std::move(message));
+    carries_query_ = false;
+  }
+  template <class Packet>
+  static bool IsOfReader([[maybe_unused]] const Packet& packet) {
+    if constexpr (requires { N::IsOfReader(packet.message); }) return N::IsOfReader(packet.message);
+    return false;
+  }
+
   [[gnu::noinline]] void PostOnAnyLink(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
-    if (callers_.meter && from >= physics_.members && to < physics_.members)
+    if (callers_.meter && !carries_query_ && from >= physics_.members && to < physics_.members)
       callers_.meter->Asked(from, 0, physics_.now);
     physics_.network.NextCarries(message.index());
     if constexpr (kExports) {
@@ -806,7 +820,9 @@ class World : public Engine {
   }
   template <class Packets>
   [[gnu::noinline]] bool PassesChecks(const Event& event, std::uint32_t from, std::uint32_t to, Packets& slab) {
+    carries_query_ = IsOfReader(slab[event.slot]);
     const Passage passage = CheckPassage(event, from, to, slab[event.slot].number);
+    carries_query_ = false;
     if (passage == Passage::kKilled) {
       RecordDrop(event, from == to ? Timeline::Fate::kDead : Timeline::Fate::kKilled);
       slab.Free(event.slot);
@@ -823,7 +839,7 @@ class World : public Engine {
   [[gnu::noinline]] bool IsTakenByBusy(const Event& event, std::uint32_t from, Packets& slab, Observer& observer) {
     Hands<Observer> hands(*this, observer);
     const Readiness readiness = CheckReady(event, hands);
-    if (readiness == Readiness::kWaits && physics_.processes[event.to].pauses > 0)
+    if (readiness == Readiness::kWaits && physics_.processes[event.to].pauses > 0 && !IsOfReader(slab[event.slot]))
       callers_.outages.WaitsAtPausedNode(from);
     if (readiness == Readiness::kDead) {
       ++physics_.network.counts().dead;

@@ -18,6 +18,24 @@ struct NeededNodes {
   bool operator==(const NeededNodes&) const = default;
 };
 
+// A tracing backend's promise about its answers to queries, with the faults that it tolerates. An answer is whole if it
+// has every span that was acknowledged before its query was sent.
+struct AnswerPromise {
+  static constexpr Duration kAtOnce{}, kInTheEnd = Duration::max();
+  static constexpr std::uint32_t kAny = std::numeric_limits<std::uint32_t>::max();
+
+  // How long after its acknowledgement an answer may still lack a span, even during faults.
+  Duration whole_within = kInTheEnd;
+  // The end is at least this long after the faults. The backend's timeouts and links give a horizon too.
+  Duration horizon{};
+  // How many different nodes may crash or stop during a run. With more, nothing is promised.
+  std::uint32_t crashes = kAny;
+  // How many nodes may be gone for good, with their disks, while the others still serve every export and query.
+  std::uint32_t lost_nodes = 0;
+  // False: it serves only while its wall clocks are about right, so a swarm moves no clock.
+  bool survives_wrong_clocks = true;
+};
+
 struct Needs {
   // The bound on the drift of monotonic clocks, in parts per million. Empty: no promise depends on clocks.
   std::optional<std::uint32_t> drift;
@@ -67,6 +85,8 @@ struct Needs {
   // The entries that a log keeps behind its snapshot, and the parameter that sets this. Empty: it keeps all.
   std::optional<std::uint32_t> kept_entries{};
   std::string_view keeps{};
+  // Set for a backend that only its answers can judge (protocols/backend/backend.h).
+  std::optional<AnswerPromise> answers{};
 
   Needs& Prompt() {
     is_prompt = true;
