@@ -2,10 +2,12 @@
 
 #include <algorithm>
 
+#include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/boxed_definitions.h"
 
 template class core::Boxed<invariants::SpanLedger>;
+template class core::Boxed<invariants::AnswerView>;
 
 namespace invariants {
 
@@ -51,6 +53,10 @@ void LogViews::Prefetch(const facts::SpanEmitted& f) const { ledger().index().Pr
 
 bool LogViews::TakesRuns() const { return !ledger().has_tiers; }
 void LogViews::Number(StoredRun& run) { ledger_.Open().spans.index.Number(run); }
+
+void LogViews::EnterInAnswers(core::NodeId node, const AnswerFact& fact, core::TrueTime now) {
+  core::Visit([&](const auto& f) { answers_.Open().Enter(node, f, *this, now); }, fact);
+}
 
 void LogViews::EnterInLedger(core::NodeId node, const LedgerFact& fact) {
   if (ledger_.get() == nullptr && std::holds_alternative<facts::Crashed>(fact)) return;

@@ -17,8 +17,10 @@
 #include "protocols/core/boxed.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/backend_facts.h"
+#include "protocols/core/facts/query_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/membership.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/quorum.h"
@@ -65,7 +67,12 @@ using LedgerFact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts:
                                 facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
                                 facts::ReportMerged, facts::Crashed>;
 
-// The logs of all nodes and the spans in tiers. All invariants share one instance.
+class AnswerView;
+using AnswerFact =
+    std::variant<facts::ReaderStarted, facts::SpanEmitted, facts::SpanAcknowledged, facts::TraceQueried,
+                 facts::SpanReturned, facts::QueryAnswered, facts::Crashed, facts::TimeToSettle, facts::InCore>;
+
+// The logs of all nodes, the spans in tiers, and the answers to queries. All invariants share one instance.
 class LogViews {
  public:
   // Empty for a node that never announced a log.
@@ -80,6 +87,8 @@ class LogViews {
   const LogView& committed() const { return committed_; }
   // In a run without tiers, it only numbers the spans.
   const SpanLedger& ledger() const { return ledger_.get() != nullptr ? *ledger_.get() : EmptyLedger(); }
+  // Null in a run without readers.
+  [[nodiscard]] const AnswerView* answers() const { return answers_.get(); }
   bool store_is_shared() const { return store_is_shared_; }
   // A shared store counts as that of n0.
   core::NodeId StoreOf(core::NodeId node) const { return store_is_shared_ ? core::NodeId{} : node; }
@@ -109,8 +118,16 @@ class LogViews {
   void Observe(core::NodeId node, const facts::TraceFinalized& f);
   void Observe(core::NodeId node, const facts::ChildStarted& f, core::TrueTime now = {});
   template <class F>
-  void Observe(core::NodeId node, const F& f, core::TrueTime /*now*/) {
+  void Observe(core::NodeId node, const F& f, core::TrueTime now) {
     Observe(node, f);
+    ObserveForAnswers(node, f, now);
+  }
+  template <class F>
+  void ObserveForAnswers([[maybe_unused]] core::NodeId node, [[maybe_unused]] const F& f,
+                         [[maybe_unused]] core::TrueTime now) {
+    if constexpr (core::AlternativeOf<F, AnswerFact>) {
+      if (std::is_same_v<F, facts::ReaderStarted> || core::Rarely(answers() != nullptr)) EnterInAnswers(node, f, now);
+    }
   }
   void Observe(core::NodeId /*node*/, const facts::StoreShared& /*f*/) { store_is_shared_ = true; }
   template <class F>
@@ -181,6 +198,7 @@ class LogViews {
 
   static const SpanLedger& EmptyLedger();
   void EnterInLedger(core::NodeId node, const LedgerFact& fact);
+  void EnterInAnswers(core::NodeId node, const AnswerFact& fact, core::TrueTime now);
 
   LogView& Of(core::NodeId node) {
     if (core::Number(node) >= views_.size()) views_.resize(core::Number(node) + 1);
@@ -194,6 +212,7 @@ class LogViews {
   core::Boxed<SpanLedger> ledger_;
   bool store_is_shared_ = false;
   bool pairs_stamps_ = true;
+  core::Boxed<AnswerView> answers_;
 };
 
 }  // namespace invariants

@@ -47,7 +47,8 @@ std::string WhySilent(FactTag tag, std::string_view name) {
     return "the protocol, as it is configured, does not promise it";
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag)) return "there are no clients";
   if (IsOf<facts::Invoked, facts::Returned, facts::Abandoned>(tag)) return "no client records its operations";
-  if (Holds(kTagsOf<facts::OfWitness>, tag) || Holds(kTagsOf<facts::OfEvidence>, tag))
+  if (Holds(kTagsOf<facts::OfWitness>, tag) || Holds(kTagsOf<facts::OfEvidence>, tag) ||
+      Holds(kTagsOf<facts::OfReaders>, tag))
     return "the run has no simulated collectors";
   if (Holds(kTagsOf<facts::OfTiers>, tag)) return "the run has no simulated tiers";
   if (IsOf<facts::SpansAudited>(tag)) return "no program makes its own spans";
@@ -186,7 +187,12 @@ void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId n
   // A run with a ledger always gets here on a crash, because hop-conservation listens to Crashed.
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
   if (const auto* carried = std::get_if<facts::SpanCarried>(&fact)) logs_.Observe(node, *carried);
-  core::Visit([&](const auto& f) { Tell(listeners, node, &f); }, fact);
+  core::Visit(
+      [&](const auto& f) {
+        logs_.ObserveForAnswers(node, f, now_);
+        Tell(listeners, node, &f);
+      },
+      fact);
 }
 
 void Seats::TellCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) {

@@ -2,9 +2,12 @@
 //
 // A node stores a span only after receiving a message that carried it, and acknowledges the span only while storing it.
 // An application considers a span safe only after a collector has acknowledged it.
+// An answer to a query has only spans that a message has brought to some node of the backend.
 //
 // Deliveries are reported by the engine, not by the nodes. Clocks and arrival order are ignored, since children
 // normally arrive before their parents.
+#include <algorithm>
+
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/text.h"
@@ -13,9 +16,13 @@ namespace invariants::span_causality {
 namespace {
 
 struct SpanCausality {
+  using OptionalFacts = std::variant<facts::ReaderStarted, facts::SpanReturned>;
+
   ByNode<SpanSet> stored;
   SpanSet acknowledged;
-  bool behind_tiers{};  // if so, the first tier acknowledges, and hop-conservation checks that
+  bool behind_tiers{};      // if so, the first tier acknowledges, and hop-conservation checks that
+  std::uint32_t members{};  // of the backend, if it is queried
+  SpanSet arrived;          // at the backend, as far as answers have raised the question
 
   Ruling On(core::NodeId, const facts::BehindTiers&) {
     behind_tiers = true;
@@ -46,6 +53,23 @@ struct SpanCausality {
     if (behind_tiers) return Ruling::Noted();
     if (acknowledged.Has(logs.ledger().span())) return Ruling::Fine();
     return Ruling::Broken(core::Text(node) + " considers a span confirmed that no collector acknowledged");
+  }
+  Ruling On(core::NodeId /*reader*/, const facts::ReaderStarted& f) {
+    members = f.members;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId reader, const facts::SpanReturned& f, const LogViews& logs) {
+    const SpanIndex& index = logs.ledger().index();
+    const std::uint32_t span = index.Find(f.content);
+    // span-integrity judges an invented span.
+    if (span == Numbering::kNone || index.TraceOf(span) == Numbering::kNone) return Ruling::Noted();
+    const std::size_t receivers = std::min<std::size_t>(members, index.carried().size());
+    for (std::size_t node = 0; node < receivers && !arrived.Has(span); ++node) {
+      if (index.carried()[node].Has(span)) arrived.Mark(span);
+    }
+    if (arrived.Has(span)) return Ruling::Fine();
+    return Ruling::Broken(reader, " got an answer with a span that no delivered message had brought to the backend")
+        .With({.span = f.content});
   }
   Ruling On(core::NodeId node, const facts::StoreEmptied&) { return Forget(node); }
   Ruling On(core::NodeId node, const facts::Crashed&) { return Forget(node); }

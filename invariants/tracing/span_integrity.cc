@@ -1,7 +1,9 @@
-// Span integrity: every stored span was emitted by an application, and is unchanged.
+// Span integrity: every span that is stored, or returned to a reader, was emitted by an application and is unchanged.
 //
 // Collectors count a span under a summary from its birth, whatever becomes of its bytes. So where a witness decodes the
 // bytes, only its comparisons count as checks.
+#include <utility>
+
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/pipeline_facts.h"
@@ -21,11 +23,14 @@ std::uint32_t ChecksumOfIds(const F& f) {
 }
 
 struct SpanIntegrity {
-  using OptionalFacts = std::variant<facts::SpanDecoded>;
+  using OptionalFacts =
+      std::variant<facts::SpanDecoded, facts::SpanReceived, facts::SpanReturned, facts::QueryAnswered>;
 
   // The content identifies a span and covers every field. A store also announces the ids, which are compared too.
   core::List<std::uint32_t> checksums;  // by span; 0: nobody emitted it
   bool has_witness{};
+  core::List<std::uint64_t> times;           // by span, as the backend received them; 0: unknown
+  core::List<facts::SpanReturned> returned;  // in the current answer
 
   Ruling On(core::NodeId, const facts::SpanEmitted& f, const LogViews& logs) {
     const std::uint32_t span = logs.ledger().span();
@@ -47,6 +52,35 @@ struct SpanIntegrity {
         .With({.span = f.content});
   }
 
+  Ruling On(core::NodeId /*node*/, const facts::SpanReceived& f, const LogViews& logs) {
+    const std::uint32_t span = logs.ledger().index().Find(f.content);
+    if (span >= checksums.size()) return Ruling::Noted();
+    if (span >= times.size()) times.resize(span + 1);
+    times[span] = f.times;
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*reader*/, const facts::SpanReturned& f) {
+    returned.push_back(f);
+    return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*reader*/, const facts::QueryAnswered& f, const LogViews& logs) {
+    const core::List<facts::SpanReturned> spans = std::exchange(returned, {});
+    for (const facts::SpanReturned& span : spans) {
+      const auto answered = [&](const char* how, ViolationKind kind = ViolationKind()) {
+        return Ruling::Broken(core::Texts(f.node, " answered a query for ", TraceText(f.trace), " with a span ", how),
+                              kind)
+            .With({.nodes = {f.node}, .span = span.content});
+      };
+      const std::uint32_t number = logs.ledger().index().Find(span.content);
+      if (number >= checksums.size() || checksums[number] == 0) return answered("that nobody emitted");
+      if (checksums[number] != ChecksumOfIds(span)) return answered("whose ids differ from those it was emitted with");
+      if (span.trace != f.trace) return answered("of another trace");
+      if (number < times.size() && times[number] != 0 && times[number] != span.times)
+        return answered("whose start or end differs from the one that was exported");
+    }
+    return Ruling::Fine(static_cast<std::uint32_t>(spans.size()));
+  }
+
   static Ruling On(core::NodeId /*node*/, const facts::SpanAltered& f) {
     constexpr std::array kHow{", which no application sent", " with another name",     " with another kind",
                               " with another start time",    " with another end time", " with another status code"};
@@ -63,10 +97,10 @@ void Rejected(Story& story) {
   story(6, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
   story(0, facts::SpanStored{{1, 1}, {0, 1}, 1, 5});
 }
-REGISTER_INVARIANT("span-integrity", SpanIntegrity,
-                   "every stored span was emitted, and its decoded fields are those that its application meant",
-                   "OTLP specification: receivers forward data unchanged", facts::SpanEmitted, facts::SpanStored,
-                   facts::SpanAltered);
+REGISTER_INVARIANT(
+    "span-integrity", SpanIntegrity,
+    "every stored or returned span was emitted, and its decoded fields are those that its application meant",
+    "OTLP specification: receivers forward data unchanged", facts::SpanEmitted, facts::SpanStored, facts::SpanAltered);
 
 }  // namespace
 }  // namespace invariants::span_integrity

@@ -11,6 +11,9 @@
 // A span that a program acknowledged must reach the backend, unless it was sampled out, refused or rejected. If the
 // scenario allows a share of losses, all other spans that did not arrive count against that share instead.
 //
+// With readers, each answer in the last part of the run must have every acknowledged span of its trace
+// (final_answers.h).
+//
 // A span that may still be on its way leaves the invariant undecided; see settle_time.h.
 #include <algorithm>
 #include <optional>
@@ -24,6 +27,7 @@
 #include "invariants/settle_time.h"
 #include "invariants/span_arrivals.h"
 #include "invariants/span_ledger.h"
+#include "invariants/tracing/final_answers.h"
 #include "invariants/tracing/hopeless_retries.h"
 #include "invariants/tracing/last_copies.h"
 #include "invariants/tracing/overdue_spans.h"
@@ -244,6 +248,11 @@ struct TraceCompleteness {
                                      : hopeless.Excuse(JudgeWaiting(settle, "exporters", problem), problem));
     }
     if (pipeline.programs.nodes > 0) rulings.push_back(JudgePrograms(index));
+    // A node whose store is known, and has grown since, may have found the span after its answer.
+    const auto has_caught_up = [&](core::NodeId node) {
+      return !logs.store_is_shared() && (!closing || stored[node] != closing->stored[node]);
+    };
+    if (logs.answers() != nullptr && suspects.empty()) rulings.push_back(JudgeFinalAnswers(logs, has_caught_up));
     return rulings;
   }
 

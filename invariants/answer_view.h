@@ -1,0 +1,130 @@
+// AnswerView: compares each answer to a query with the spans that it owed. It knows only the emitted, acknowledged and
+// returned spans, so it judges any backend alike.
+//
+// An answer owes the spans of its trace that were acknowledged before its query was sent, and is short if it lacks one.
+// Other spans may come and go, and a span may be returned twice. An error or a late answer says nothing of the trace.
+//
+// Suppose that a is acknowledged at 1 s, and b at 3 s. A query of 2 s that returns only a is whole, even if its answer
+// arrives at 4 s. A query of 5 s that returns only b is short, and the trace is whole again with the next whole answer.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "invariants/log_view.h"
+#include "invariants/node_set.h"
+#include "invariants/span_index.h"
+#include "invariants/span_set.h"
+#include "protocols/core/facts/query_facts.h"
+#include "protocols/core/fingerprint_map.h"
+
+namespace invariants {
+
+class AnswerView {
+ public:
+  // The final answers are those whose queries were sent to the healed core in the last of these parts.
+  static constexpr std::int64_t kPartsOfSettle = 5;
+
+  struct ShortAnswer {
+    core::NodeId node{};
+    core::TrueTime asked{}, answered{};
+    std::uint32_t span{};  // of the missing ones, the first to be acknowledged
+    core::TrueTime acknowledged{};
+    std::uint32_t owed{}, missing{};
+  };
+  // One that a reader has asked for.
+  struct Trace {
+    std::uint32_t number{};  // in the SpanIndex
+    bool has_owed_answer{};
+    std::optional<ShortAnswer> last_short{};
+    std::optional<core::TrueTime> whole_again{};  // after that
+    // These count only queries that were sent to the healed core.
+    std::optional<core::TrueTime> last_served{};  // when the last query with an answer was sent
+    std::optional<ShortAnswer> last_short_of_core{};
+  };
+  struct Query {
+    core::TrueTime sent{};
+    std::uint32_t trace{};  // in traces()
+    core::NodeId node{};
+    enum class State : std::uint8_t { kOpen, kAnswered, kFailed } state{};
+  };
+  // Of the QueryAnswered that is being announced.
+  struct Comparison {
+    std::uint32_t owed{};
+    std::optional<ShortAnswer> short_answer{};
+  };
+
+  void Enter(core::NodeId reader, const facts::ReaderStarted& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId node, const facts::SpanEmitted& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId node, const facts::SpanAcknowledged& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId reader, const facts::TraceQueried& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId reader, const facts::SpanReturned& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId reader, const facts::QueryAnswered& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId node, const facts::Crashed& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId nobody, const facts::TimeToSettle& f, const LogViews& logs, core::TrueTime now);
+  void Enter(core::NodeId node, const facts::InCore& f, const LogViews& logs, core::TrueTime now);
+
+  [[nodiscard]] const facts::ReaderStarted& rules() const { return rules_; }
+  [[nodiscard]] const facts::TimeToSettle& settle() const { return settle_; }
+  [[nodiscard]] const Comparison& last() const { return last_; }
+  [[nodiscard]] std::span<const Trace> traces() const { return {traces_.data(), traces_.size()}; }
+  [[nodiscard]] const core::FingerprintMap<Query>& queries() const { return queries_; }
+  [[nodiscard]] std::uint64_t answered() const { return answered_; }
+  [[nodiscard]] std::uint64_t short_answers() const { return short_answers_; }
+  // Errors, and queries whose timeout has passed.
+  [[nodiscard]] std::uint64_t FailedBy(core::TrueTime now) const;
+
+  // When more nodes had crashed than the promise allows.
+  [[nodiscard]] std::optional<core::TrueTime> lapsed() const { return lapsed_; }
+  // When the faults ended. None: not yet, or they left no core. The next three need a value.
+  [[nodiscard]] std::optional<core::TrueTime> healed() const { return healed_; }
+  [[nodiscard]] core::TrueTime End() const { return healed_.value() + settle_.given; }
+  [[nodiscard]] bool IsFinal(core::TrueTime asked) const { return asked >= End() - settle_.given / kPartsOfSettle; }
+  [[nodiscard]] bool IsOfCore(const Query& query, const LogViews& logs) const;
+  // How long after the faults, and after an acknowledgement, an absence proves nothing.
+  [[nodiscard]] core::Duration Horizon() const { return std::max(rules_.horizon, settle_.to_converge); }
+
+  // The spans that a final answer owed, and that no answer has returned since the faults ended.
+  [[nodiscard]] SpanSet NeverReturned() const;
+  // "n2 answered a query for the trace 41c2… with 3 of its 5 acknowledged spans, and without the span 0f3a…"
+  [[nodiscard]] static std::string Describe(const ShortAnswer& answer, const SpanIndex& index);
+
+  [[nodiscard]] core::Fingerprint fingerprint() const;
+  void AppendTo(std::string& text) const { text += std::to_string(queries_.size()) + " queries"; }
+
+ private:
+  static constexpr std::uint32_t kNone = Numbering::kNone;
+
+  struct Span {
+    bool is_emitted{};
+    std::uint32_t earlier = kNone;  // the span of its trace that was emitted before it
+    std::uint64_t answer{};         // the number of the last answer that had it
+    core::TrueTime acknowledged = core::TrueTime::max();
+    core::TrueTime returned = core::TrueTime::min();  // when the last query was sent whose answer had it
+  };
+  struct OfTrace {
+    std::uint32_t last_span = kNone;
+    std::uint32_t place = kNone;  // in `traces_`
+  };
+
+  OfTrace& At(std::uint32_t trace);
+  Comparison Compare(const Query& query, const facts::QueryAnswered& answer, core::TrueTime now);
+
+  facts::ReaderStarted rules_;
+  facts::TimeToSettle settle_;
+  core::List<Span> spans_;        // by number
+  core::List<OfTrace> of_trace_;  // likewise
+  core::List<Trace> traces_;
+  core::FingerprintMap<Query> queries_;  // by reader and number
+  std::uint64_t answer_ = 1;             // the number of the one that is arriving
+  std::uint64_t answered_ = 0, short_answers_ = 0;
+  Comparison last_;
+  NodeSet core_, crashed_;
+  std::uint32_t crashes_ = 0;
+  std::optional<core::TrueTime> healed_, lapsed_;
+};
+
+}  // namespace invariants
