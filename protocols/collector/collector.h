@@ -8,6 +8,8 @@
 //
 // Tiers of further collectors may sit between the applications and this cluster, which is then their backend
 // (docs/collectors/collector-model.md).
+//
+// A collector answers a reader's query from its own copy of the store, unless the substrate has a handler for queries.
 #pragma once
 
 #include <cstdint>
@@ -20,10 +22,13 @@
 #include "protocols/collector/application.h"
 #include "protocols/collector/exporter.h"
 #include "protocols/collector/messages.h"
+#include "protocols/collector/reader.h"
+#include "protocols/collector/reading.h"
 #include "protocols/collector/tiers/node.h"
 #include "protocols/collector/traffic.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/order.h"
 #include "protocols/core/variants.h"
 #include "protocols/tracing/decision.h"
@@ -36,31 +41,54 @@ struct Config {
   std::uint32_t collectors = 0;
   std::shared_ptr<const Traffic> traffic;
   std::shared_ptr<const Assignment> assignment;
-  core::Duration load_ends{};  // of generated traffic
+  core::Duration load_ends{};          // of generated traffic
+  std::shared_ptr<Reading> reading{};  // null: there are no readers
 };
+
+// A substrate that keeps its spans as it likes, and answers queries itself (protocols/backend/adapter.h).
+template <class Substrate>
+concept HidesStore = Substrate::kHidesStore;
+
+// A node's copy of the store; null if all nodes share one. The type is void if the substrate has no store to query.
+template <class Substrate>
+auto StoreOf([[maybe_unused]] const Substrate& substrate) {
+  using Store = const machines::SpanStore*;
+  if constexpr (requires { Store{&substrate.replica.machine}; }) {
+    return Store{&substrate.replica.machine};
+  } else if constexpr (requires { Store{&substrate.replica().machine}; }) {
+    return Store{&substrate.replica().machine};
+  } else if constexpr (core::AlternativeOf<facts::StoreShared, typename Substrate::Fact>) {
+    return Store{};
+  }
+}
+template <class Substrate>
+concept AnswersQueries = !std::is_void_v<decltype(StoreOf(std::declval<const Substrate&>()))>;
 
 template <core::Node Substrate>
 struct NodeOf {
   using Config = collector::Config<Substrate>;
   using Env = core::Env<NodeOf>;
-  using Message =
-      core::JoinVariants<typename Substrate::Message, std::variant<Export, ExportAnswer, Call, ExportRefused,
-                                                                   tiers::TierMessage, tiers::DecisionsLogged>>;
+  using Message = core::JoinVariants<
+      typename Substrate::Message,
+      std::variant<Export, ExportAnswer, Call, ExportRefused, tiers::TierMessage, tiers::DecisionsLogged>,
+      ReaderMessage>;
   using Record = core::JoinVariants<typename Substrate::Record, tiers::Node::Record>;
   using Fact = core::JoinVariants<typename Substrate::Fact,
                                   std::variant<facts::SpanEmitted, facts::SpanDropped, facts::ExporterLevel,
                                                facts::SpanConfirmed, facts::SpanAcknowledged, facts::ChildStarted>,
-                                  facts::OfTiers>;
+                                  facts::OfTiers, facts::OfReaders>;
   using Request = core::None;
   using Reply = core::None;
-  using Timer = std::variant<typename Substrate::Timer, ApplicationTimer, tiers::TierTimer>;
+  using Timer = std::variant<typename Substrate::Timer, ApplicationTimer, tiers::TierTimer, ReaderTimer>;
 
   static constexpr bool kUsesDevices = true;
+  static constexpr bool kHasReaders = true;
 
   Substrate substrate;      // used by a collector
   Application application;  // used by an application
   bool draining{};          // shutting down: starts no new work
   tiers::Node tier{};       // used by a collector in a tier
+  Reader reader{};          // used by an application, if the run has readers
 
   void Start(Env& env) {
     if (IsCollector(env)) {
@@ -69,6 +97,7 @@ struct NodeOf {
       StepTier(env, [&](auto& inner) { tier.Start(inner); });
     } else {
       application.Start(env);
+      if (env.config().reading) reader.Start(env);
     }
   }
 
@@ -79,14 +108,20 @@ struct NodeOf {
   void Replay(const tiers::TierRecord& record) { tier.Replay(record); }
   void Replay(const tiers::QueuesEmptied& /*record*/) {}
 
-  // A graceful shutdown. A backend collector has nothing to hand over: acknowledged spans are on a majority of disks,
-  // and waiting exporters retry at another collector.
+  // A graceful shutdown. A collector over a protocol has nothing to hand over: acknowledged spans are on a majority of
+  // disks, and waiting exporters retry at another collector.
   void Drain(Env& env) {
     draining = true;
     if (IsInTier(env)) return StepTier(env, [&](auto& inner) { tier.Drain(inner); });
-    if (!IsCollector(env)) application.Drain(env);
+    if (!IsCollector(env)) return application.Drain(env);
+    if constexpr (HidesStore<Substrate>) StepSubstrate(env, [&](auto& inner) { substrate.Drain(inner); });
   }
-  bool Drained() const { return application.Drained() && tier.Drained(); }
+  bool Drained() const {
+    if constexpr (HidesStore<Substrate>) {
+      if (!substrate.Drained()) return false;
+    }
+    return application.Drained() && tier.Drained();
+  }
   void Stop(Env& env) {
     if (IsInTier(env)) return StepTier(env, [&](auto& inner) { tier.Stop(inner); });
     if (!IsCollector(env)) application.Stop(env);
@@ -110,6 +145,7 @@ struct NodeOf {
     if (std::holds_alternative<tiers::TierTimer>(timer)) {
       return StepTier(env, [&](auto& inner) { tier.On(tiers::TierTimer{}, inner); });
     }
+    if (std::holds_alternative<ReaderTimer>(timer)) return reader.On(ReaderTimer{}, env);
     StepSubstrate(env, [&](auto& inner) { substrate.On(std::get<0>(timer), inner); });
   }
 
@@ -125,6 +161,7 @@ struct NodeOf {
     if (const std::optional<core::Refusal> refusal = env.Refuse()) {
       return env.Send(from, ExportRefused{m.sequence, refusal->permanent, refusal->retry_after});
     }
+    if (!HidesStore<Substrate> && env.config().reading) env.config().reading->index.Add(m.batch);
     const core::RequestId id{ClientOf(from, m, env), m.sequence};
     typename Substrate::Request request;
     request.command = m.batch;
@@ -132,7 +169,11 @@ struct NodeOf {
   }
   void On(core::NodeId from, const ExportAnswer& m, Env& env) {
     if (IsInTier(env)) return PassToTier(from, m, env);
-    if (!IsCollector(env)) application.On(m, env);
+    if (IsCollector(env)) return;
+    const std::optional<Exporter::Sending>& sending = application.exporter.sending;
+    if (env.config().reading && m.status == ExportStatus::kOk && sending && sending->sequence == m.sequence)
+      reader.OnAcknowledged(sending->batch.spans(), env);
+    application.On(m, env);
   }
   void On(core::NodeId from, const ExportRefused& m, Env& env) {
     if (IsInTier(env)) return PassToTier(from, m, env);
@@ -143,6 +184,17 @@ struct NodeOf {
   }
   void On(core::NodeId from, const tiers::TierMessage& m, Env& env) { PassToTier(from, m, env); }
   void On(core::NodeId from, const tiers::DecisionsLogged& m, Env& env) { PassToTier(from, m, env); }
+
+  [[gnu::cold]] void On([[maybe_unused]] core::NodeId from, [[maybe_unused]] const TraceQuery& m,
+                        [[maybe_unused]] Env& env) {
+    if constexpr (HidesStore<Substrate>) {
+      StepSubstrate(env, [&](auto& inner) { substrate.OnQuery(from, m, inner); });
+    } else if constexpr (AnswersQueries<Substrate>) {
+      env.Send(from,
+               TraceAnswer{m.query, m.trace, false, env.config().reading->index.SpansOf(m.trace, StoreOf(substrate))});
+    }
+  }
+  static void On(core::NodeId from, const TraceAnswer& m, Env& env) { Reader::On(from, m, env); }
 
   // Lists the spans and trace contexts that a message carries, for the causality monitors.
   static constexpr bool kHasManifest = true;
@@ -159,6 +211,8 @@ struct NodeOf {
           } else if constexpr (std::is_same_v<M, Call>) {
             const auto context = tracing::ParseTraceparent(m.traceparent);
             if (context) f(facts::ContextCarried{ToFact(context->trace), context->parent.value});
+          } else if constexpr (core::AlternativeOf<M, typename Substrate::Message> && HidesStore<Substrate>) {
+            Substrate::ForEachSpan(m, [&f](const tracing::SpanSummary& span) { f(facts::SpanCarried{span.content}); });
           } else if constexpr (core::AlternativeOf<M, typename Substrate::Message>) {
             Substrate::ForEachCommand(m, carried);
           }
@@ -181,6 +235,9 @@ struct NodeOf {
         },
         message);
     return relays;
+  }
+  static bool IsOfReader(const Message& message) {
+    return std::holds_alternative<TraceQuery>(message) || std::holds_alternative<TraceAnswer>(message);
   }
   // How long the exporter waits for the attempt that this message belongs to. None: it belongs to no export.
   static std::optional<core::Duration> TimeoutOf(core::NodeId from, core::NodeId to, const Message& message,
@@ -242,6 +299,9 @@ struct NodeOf {
   static void Answer(core::RequestId to, const typename Substrate::Reply& reply, Env& env) {
     if (to.client == core::kOperator) return;
     const core::NodeId exporter{core::Number(to.client) % kNextConnection};
+    if constexpr (HidesStore<Substrate>) {
+      if (reply.answer) return env.Send(exporter, *reply.answer);
+    }
     if (!reply.result) {
       env.Send(exporter, ExportAnswer{to.sequence, ExportStatus::kUnavailable, 0});
       return;

@@ -3,8 +3,10 @@
 
 #include <cstdint>
 #include <string>
+#include <variant>
 
 #include "protocols/core/facts.h"
+#include "protocols/core/list.h"
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
 
@@ -43,6 +45,31 @@ struct Call {
   facts::CallOrigin origin{};
 
   void AppendTo(std::string& text) const { text += "Call{" + traceparent + " " + tracestate + "}"; }
+};
+
+// A reader asks the backend for a trace: GET /api/traces/ID.
+struct TraceQuery {
+  std::uint64_t query{};
+  tracing::TraceId trace;
+
+  void AppendTo(std::string& text) const { text += "TraceQuery{" + std::to_string(query) + " " + ToHex(trace) + "}"; }
+};
+struct TraceAnswer {
+  std::uint64_t query{};
+  tracing::TraceId trace;
+  bool has_failed{};  // an error, which says nothing of the trace
+  core::List<tracing::SpanSummary> spans{};
+
+  void AppendTo(std::string& text) const {
+    text += "TraceAnswer{" + std::to_string(query) + " " +
+            (has_failed ? "error" : std::to_string(spans.size()) + " spans") + "}";
+  }
+};
+using ReaderMessage = std::variant<TraceQuery, TraceAnswer>;
+
+// The next query is due.
+struct ReaderTimer {
+  bool operator==(const ReaderTimer&) const = default;
 };
 
 // The timers of an application. The substrate has its own.

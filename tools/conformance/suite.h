@@ -290,6 +290,8 @@ TYPED_TEST_P(Conformance, TheStormShowsEveryMessageThereIs) {
   if constexpr (requires { TypeParam::kNeverSent; }) expected -= TypeParam::kNeverSent;
   // TierMessage and DecisionsLogged: conformance_raft_test.cc has a case with tiers.
   if constexpr (requires { requires !TypeParam::kHasTiers; }) expected -= 2;
+  // TraceQuery and TraceAnswer: the storm has no readers.
+  if constexpr (requires { TestFixture::Node::kHasReaders; }) expected -= 2;
   EXPECT_EQ(seen.size(), expected) << core::Text(seen) << ": a message that is never delivered is never tested";
 }
 

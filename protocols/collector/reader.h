@@ -1,0 +1,110 @@
+// Reader: the part of an application that queries the backend for its own traces, as Grafana's tempo-vulture does.
+//
+// It follows a trace from the moment at which its root span is acknowledged. Each pause is about as long as the trace
+// is old, so a trace may be queried after 0, 0.2, 0.4, 0.7 and 1.3 s. After the load has ended, every trace is queried
+// at least ten times during the time to settle. Each query of a trace goes to the next node.
+//
+// A reader neither waits for an answer nor judges it (invariants/answer_view.h does). A crash makes it forget its
+// traces.
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <span>
+#include <tuple>
+
+#include "protocols/collector/messages.h"
+#include "protocols/collector/reading.h"
+#include "protocols/core/facts/query_facts.h"
+#include "protocols/core/list.h"
+
+namespace collector::inline shipped {
+
+struct Reader {
+  static constexpr std::int64_t kFinalRounds = 10;
+
+  struct Followed {
+    core::LocalTime due{};
+    core::LocalTime since{};
+    tracing::TraceId trace;
+    std::uint32_t node{};  // that is asked next
+  };
+
+  core::List<Followed> followed;  // a heap: the first is due next
+  core::LocalTime turn{};         // from then on, it may follow one more trace
+  std::uint64_t query{};          // the number of the last one
+
+  // Numbers count from the start time, so that an incarnation repeats none of an earlier one.
+  template <class Env>
+  [[gnu::cold]] void Start(Env& env) {
+    const Reading& reading = *env.config().reading;
+    turn = env.now() + reading.between_traces * (core::Number(env.self()) % reading.readers);
+    query = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
+    env.Announce(reading.rules);
+    if (reading.whole_within != core::AnswerPromise::kInTheEnd)
+      env.Announce(facts::WholeAnswersPromised{reading.whole_within});
+  }
+
+  template <class Env>
+  [[gnu::cold]] void OnAcknowledged(std::span<const tracing::SpanSummary> spans, Env& env) {
+    const std::size_t before = followed.size();
+    for (const tracing::SpanSummary& span : spans) {
+      if (!span.valid || IsValid(span.parent) || !HasTurn(env)) continue;
+      turn += env.config().reading->between_traces * env.config().reading->readers;
+      followed.push_back(
+          {env.now(), env.now(), span.trace, static_cast<std::uint32_t>(env.Draw(env.config().collectors))});
+      std::push_heap(followed.begin(), followed.end(), IsDueLater);
+    }
+    if (followed.size() > before) On(ReaderTimer{}, env);
+  }
+
+  template <class Env>
+  [[gnu::cold]] void On(ReaderTimer timer, Env& env) {
+    const core::LocalTime now = env.now();
+    while (followed.front().due <= now) {
+      std::pop_heap(followed.begin(), followed.end(), IsDueLater);
+      Followed& next = followed.back();
+      env.Announce(facts::TraceQueried{ToFact(next.trace), ++query, core::NodeId{next.node}});
+      env.Send(core::NodeId{next.node}, TraceQuery{query, next.trace});
+      next.node = (next.node + 1) % env.config().collectors;
+      next.due = NextQuery(next.since, env);
+      std::push_heap(followed.begin(), followed.end(), IsDueLater);
+    }
+    env.Arm(timer, {followed.front().due - now, followed.front().due - now});
+  }
+
+  template <class Env>
+  [[gnu::cold]] static void On(core::NodeId from, const TraceAnswer& m, Env& env) {
+    for (const tracing::SpanSummary& span : m.spans)
+      env.Announce(
+          facts::SpanReturned{span.content, ToFact(span.trace), span.id.value, span.parent.value, TimesOf(span)});
+    env.Announce(facts::QueryAnswered{ToFact(m.trace), m.query, from, m.has_failed});
+  }
+
+ private:
+  // No two compare equal unless they are alike, since libraries differ in the order of equal elements in a heap.
+  static bool IsDueLater(const Followed& a, const Followed& b) {
+    return std::tie(a.due, a.since, a.trace, a.node) > std::tie(b.due, b.since, b.trace, b.node);
+  }
+
+  // The readers take turns, so that their traces are spread evenly over the load. An unused turn is kept.
+  template <class Env>
+  [[nodiscard]] bool HasTurn(const Env& env) const {
+    return turn <= env.now() && turn.time_since_epoch() < env.config().load_ends;
+  }
+
+  template <class Env>
+  static core::LocalTime NextQuery(core::LocalTime since, Env& env) {
+    const Reading& reading = *env.config().reading;
+    const core::LocalTime now = env.now(), load_ends{env.config().load_ends};
+    const core::Duration round = std::max(reading.settle, now - load_ends) / kFinalRounds;
+    const auto jittered = [&](core::Duration pause) {
+      pause = std::max(pause, reading.first_pause);
+      return pause - core::Duration{env.Draw(static_cast<std::uint64_t>(pause.count()) / 4 + 1)};
+    };
+    const core::LocalTime by_age = now + jittered(now - since);
+    return std::min(by_age, std::max(now, load_ends) + jittered(round));
+  }
+};
+
+}  // namespace collector::inline shipped

@@ -1,0 +1,42 @@
+// Reading: the settings of a run's readers, and the index by which a store of spans answers their queries.
+#pragma once
+
+#include <cstdint>
+
+#include "protocols/core/facts/query_facts.h"
+#include "protocols/core/fingerprint_map.h"
+#include "protocols/core/list.h"
+#include "protocols/machines/span_store.h"
+#include "protocols/tracing/span.h"
+
+namespace collector::inline shipped {
+
+// The spans of each trace that have reached any node. It only spares a node the search through its store, so all nodes
+// share it.
+class TraceIndex {
+ public:
+  void Add(const tracing::Batch& batch);
+  // Those that `store` has. Null stands for a store that has them all.
+  [[nodiscard]] core::List<tracing::SpanSummary> SpansOf(tracing::TraceId trace,
+                                                         const machines::SpanStore* store) const;
+
+ private:
+  core::FingerprintMap<core::List<tracing::SpanSummary>> traces_;
+  core::FingerprintMap<core::None> known_;
+};
+
+// Each run has its own.
+struct Reading {
+  facts::ReaderStarted rules;
+  core::Duration whole_within{};    // as in core::AnswerPromise
+  std::uint32_t readers = 1;        // the applications with root spans
+  core::Duration between_traces{};  // that any of them follows
+  core::Duration first_pause{};
+  core::Duration settle{};
+  TraceIndex index{};
+};
+
+// For facts::SpanReturned. It is never 0.
+std::uint64_t TimesOf(const tracing::SpanSummary& span);
+
+}  // namespace collector::inline shipped
