@@ -54,7 +54,8 @@ bool AllowsRareSettings(const Scenario& scenario) {
 Scenario WithTiersByChance(Scenario base, std::uint64_t seed, const SwarmProtocol& protocol) {
   const bool is_open = !base.has_workload() && !base.has_traces() && !HasTimesOfItsOwn(base);
   core::Seeded chooser(seed);
-  if (is_open && protocol.has_log && !protocol.is_compared && Stream(chooser, "has tiers").Chance(20))
+  if (is_open && (protocol.has_log || protocol.is_backend) && !protocol.is_compared &&
+      Stream(chooser, "has tiers").Chance(20))
     base.mutable_swarm()->set_tiers(true);
   return base;
 }
@@ -164,6 +165,7 @@ class Swarm {
     DrawStorm();
     if (scenario_.has_workload()) DrawClients(*scenario_.mutable_workload());
     if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
+    if (scenario_.has_traces() && (protocol_.is_backend || scenario_.traces().has_readers())) DrawReaders();
     if (draws_rare_settings_) DrawRareSettings(chooser_, given_, scenario_);
     DrawRun();
     if (scenario_.has_traces() && !protocol_.is_compared) {
@@ -212,6 +214,7 @@ class Swarm {
   void DrawTraces(faultline::scenarios::Traces& traces);
   void DrawGenerated(Stream& draw, faultline::scenarios::Traces& traces);
   void DrawExporter(Stream& draw, Duration schedule, Duration timeout, faultline::scenarios::Traces& traces);
+  void DrawReaders();
   void DrawRun();
   [[nodiscard]] std::uint64_t DrawSettle(Stream& draw) const;
   [[nodiscard]] StormConditions Conditions() const;
@@ -457,7 +460,7 @@ void Swarm::DrawClock(faultline::scenarios::Clock& clock) {
 void Swarm::ChooseLoad() {
   has_tiers_ = AsksForTiers(scenario_);
   if (!scenario_.has_workload() && !scenario_.has_traces()) {
-    const bool clients = !has_tiers_ && (Of("load").Chance(75) || features_.NeedClients());
+    const bool clients = !has_tiers_ && !protocol_.is_backend && (Of("load").Chance(75) || features_.NeedClients());
     clients ? scenario_.mutable_workload()->Clear() : scenario_.mutable_traces()->Clear();
   }
   has_tiers_ = has_tiers_ && scenario_.has_traces();
@@ -606,6 +609,26 @@ void Swarm::DrawExporter(Stream& draw, Duration schedule, Duration timeout, faul
   const bool may_drop = given_.expect().max_dropped().empty();
   if (draw.Chance(25) && may_drop) exporter.set_max_queue(static_cast<std::uint32_t>(draw.Magnitude(16, 256)));
   exporter.MergeFrom(given);
+}
+
+// A fault beyond the backend's promise would leave most of the run's answers unjudged.
+void Swarm::DrawReaders() {
+  Stream draw = Of("readers");
+  faultline::scenarios::Readers& readers = *scenario_.mutable_traces()->mutable_readers();
+  readers.set_traces(static_cast<std::uint32_t>(draw.Magnitude(20, 200)));
+  readers.set_first_pause(core::FormatDuration(std::max<Duration>(draw.Length(timeout_ / 50, timeout_ / 2), 1ms)));
+  readers.set_timeout(core::FormatDuration(std::min<Duration>(4 * DrawTimeout(draw), 24h)));
+  readers.MergeFrom(given_.traces().readers());
+  if (!needs_.answers || protocol_.is_compared) return;
+  if (!needs_.answers->survives_wrong_clocks) SpareClocks(scenario_);
+  const bool spares_processes = readers.crashes().empty() && needs_.answers->crashes == 0 && draw.Chance(75);
+  const bool spares_disks = spares_processes || (readers.lost_nodes().empty() && needs_.answers->lost_nodes == 0);
+  for (const sim::FaultKind* kind : sim::FaultKinds()) {
+    const sim::FaultTraits& traits = kind->traits;
+    const bool stops = traits.stop != sim::FaultTraits::Stop::kNone || traits.disk != sim::FaultTraits::Disk::kIntact;
+    if ((spares_processes && stops) || (spares_disks && traits.loses_synced_data()))
+      scenario_.mutable_swarm()->add_without(std::string(kind->name));
+  }
 }
 
 // In timeouts. An idle cluster shows few bugs, so the settle time is short. But if the protocol admits few concurrent

@@ -39,6 +39,7 @@ struct SwarmProtocol {
   // Whether an operator can remove a member.
   std::function<bool(std::uint32_t nodes, const std::vector<core::Parameter>& config)> can_remove{};
   bool members_rejoin = false;  // a member that gets a new disk returns by itself, since no leader adds members
+  bool is_backend = false;      // it takes only spans, and only readers can judge it
 };
 
 // `base.swarm` must be set, and is cleared in the result.

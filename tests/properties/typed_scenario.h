@@ -245,11 +245,13 @@ inline rc::Seq<TypedScenario> WithFewerSettings(const TypedScenario& scenario) {
 }
 
 // A scenario for one of these protocols. It has traces in this share of the cases, if the protocol carries collectors.
+// A tracing backend always has them.
 inline TypedScenario TypeScenario(const std::vector<std::string>& protocols, std::uint32_t traces_percent,
                                   std::uint64_t seed) {
   harness::Dice dice{seed};
   const tools::Protocol& protocol = tools::Catalog().at(protocols[dice(protocols.size())]);
-  return Typist(protocol, dice(UINT64_MAX)).Type(protocol.collect && dice(100) < traces_percent);
+  return Typist(protocol, dice(UINT64_MAX))
+      .Type(tools::HidesStore(protocol) || (protocol.collect && dice(100) < traces_percent));
 }
 
 inline rc::Gen<TypedScenario> AnyTypedScenario(const std::vector<std::string>& protocols,

@@ -53,6 +53,7 @@ constexpr auto kUndrawn = std::to_array<Undrawn>({
      "They say which requests the user's program takes, and what it promises."},
     {"Kernel.disk_size_mib Kernel.mapped_files Kernel.addresses Kernel.date",
      "They are needs of the user's program, such as room for its files, or a date within its certificate's validity."},
+    {"Readers.promise Readers.horizon Readers.crashes Readers.lost_nodes", "They state the backend's promise."},
     {"Traces.source Traces.speed", "A recording is the user's input. The swarm generates its spans."},
 
     // A correct system fails with these.
@@ -191,6 +192,7 @@ TEST(SwarmFields, EachIsDrawnOrListedWithItsReason) {
   drawn.merge(DrawnBy("swarm", "raft", 8000));
   drawn.merge(DrawnBy("tier_swarm", "raft", 2000));
   drawn.merge(DrawnBy("swarm", "swim", 100));
+  drawn.merge(DrawnBy("swarm", "ring", 10));
   Names listed;
   for (const Undrawn& row : kUndrawn) {
     EXPECT_FALSE(row.reason.empty()) << row.names;
