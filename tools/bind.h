@@ -1,11 +1,12 @@
 // Bind: makes a protocol available to the command line. A file is generated for each header under protocols/ that has a
 // kSummary. It instantiates Binding with the header's NodeOf, or NodeBinding with its Node if the protocol replicates
-// nothing.
+// nothing, or BackendBinding if it is a tracing backend.
 #pragma once
 
 #include <algorithm>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <string_view>
 #include <type_traits>
@@ -16,6 +17,7 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "invariants/invariant.h"
+#include "protocols/backend/adapter.h"
 #include "protocols/collector/collector.h"
 #include "protocols/convergence/multi_value.h"
 #include "protocols/convergence/replica.h"
@@ -253,7 +255,8 @@ template <class Node>
 [[gnu::cold]] sim::Report PlayCollectors(const CollectorsRun& run) {
   using Config = typename Node::Config;
   const sim::Plan& plan = *run.plan;
-  const Config config{ConfigOf<decltype(Config::substrate)>(plan), plan.nodes, run.traffic, run.assignment, plan.storm};
+  const Config config{
+      ConfigOf<decltype(Config::substrate)>(plan), plan.nodes, run.traffic, run.assignment, plan.storm, run.reading};
   witness::Witnessed<Tally<invariants::Panel<Node>>> panel(run.silent, run.tiers != nullptr, {}, run.supplied);
   panel.SetWitness(run.witness);
   panel.TallyTiers(run.tiers);
@@ -266,6 +269,7 @@ template <class Node>
   // After the run, with no local Report: its destructor would be compiled here.
   const absl::Cleanup count = [&] {
     CountSpans(panel.tally(), panel.logs(), run);
+    CountAnswers(panel.tally(), panel.logs(), panel.now(), run);
     FinishTimer(panel.tally(), panel.logs(), panel.now(), run);
   };
   return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,
@@ -281,6 +285,15 @@ absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
 template <class Node>
 inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kTypeNames<typename Node::Message>,
                               core::kDeclaredStates<Node>};
+
+// No fault is aimed at readers, so a run's draws are the same with and without them.
+template <class Node>
+requires Node::kHasReaders inline constexpr Names kNames<Node>{
+    std::span(core::kTypeNames<typename Node::Fact>)
+        .first(std::variant_size_v<typename Node::Fact> - std::variant_size_v<facts::OfReaders>),
+    std::span(core::kTypeNames<typename Node::Message>)
+        .first(std::variant_size_v<typename Node::Message> - std::variant_size_v<collector::ReaderMessage>),
+    core::kDeclaredStates<Node>};
 
 template <class Config>
 concept KnownBad = Config::kKnownBad;
@@ -314,6 +327,19 @@ constexpr BoundProtocol Bound() {
           .takes_calls = core::ServesCalls<Node>};
 }
 
+template <class Node>
+constexpr BoundProtocol BoundBackend() {
+  using Adapter = backend::Adapter<Node>;
+  using Config = typename Adapter::Config;
+  return {.parameters = DescribeParameters<Config>,
+          .config = kConfiguration<Adapter>,
+          .draw_config = DrawParameters<Config>,
+          .needs = NeedsOf<Config>,
+          .collect = RunCollectors<collector::NodeOf<Adapter>>,
+          .of_collectors = kNames<collector::NodeOf<Adapter>>,
+          .answers_queries = true};
+}
+
 }  // namespace internal
 
 template <template <class> class NodeOf>
@@ -330,6 +356,7 @@ struct Binding {
     bound.run = internal::RunClientsOf<NodeOf>;
     bound.collect = internal::RunCollectors<Collectors>;
     bound.of_collectors = internal::kNames<Collectors>;
+    bound.answers_queries = collector::AnswersQueries<NodeOf<machines::SpanStore>>;
     bound.span_fact_types = kFactTypes<typename NodeOf<machines::SpanStore>::Fact>;
     bound.has_log = core::AlternativeOf<facts::EntryApplied, typename Collectors::Fact>;
     internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
@@ -346,9 +373,19 @@ struct NodeBinding {
     if constexpr (!std::is_void_v<Backend>) {
       bound.collect = internal::RunCollectors<collector::NodeOf<Backend>>;
       bound.of_collectors = internal::kNames<collector::NodeOf<Backend>>;
+      bound.answers_queries = collector::AnswersQueries<Backend>;
     }
     internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);
+  }
+};
+
+// Binds a tracing backend (protocols/backend/backend.h). It serves no clients, and its runs always have readers.
+template <class Node>
+struct BackendBinding {
+  BackendBinding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
+    internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
+    internal::AddBound(name, summary, internal::BoundBackend<Node>(), origin);
   }
 };
 

@@ -26,6 +26,7 @@ BEGIN {
                                   " protocols/dissemination"
   may["protocols/collector"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
                                " protocols/convergence protocols/dissemination protocols/tracing protobuf otlp topology"
+  may["protocols/backend"] = "absl protocols/core protocols/tracing protocols/collector"
   may["protocols/foreign"] = "absl protocols/core protocols/machines protocols/replication"
   may["sim"] = "absl protocols/core causal_graph"
   may["invariants"] = "absl protocols/core"

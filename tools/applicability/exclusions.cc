@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "protocols/collector/tiers/topology.h"
+#include "protocols/core/facts/query_facts.h"
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
@@ -30,6 +31,8 @@ constexpr Assumption kLimitOnLosses = OfKind("limit_on_losses", "expect.max_drop
 constexpr Assumption kLimitOnSkew = OfKind("limit_on_skew", "expect.max_clock_skew");
 constexpr Assumption kCalls = OfKind("calls", "an application that calls another one");
 constexpr Assumption kTiers = OfKind("tiers", "traces.tiers");
+constexpr Assumption kReaders = OfKind("readers", "traces.readers");
+constexpr Assumption kTimedPromise = OfKind("timed_promise", "a traces.readers.promise other than \"in the end\"");
 constexpr Assumption kDurableTier = OfKind("durable_tier", "a tier that is durable");
 constexpr Assumption kDecidingTier = OfKind("deciding_tier", "a tier that decides about traces");
 constexpr Assumption kReplicatingTier = OfKind("replicating_tier", "a tier with a replicated store");
@@ -108,7 +111,11 @@ std::vector<sim::Exclusion> ExclusionsOf(const sim::Plan& plan, const KindOfRun&
     exclude.UnlessMet(guarantee);
     exclude.Unless(guarantee.bounds == nullptr || !kind.has_model, exclusions::kNoModel, guarantee.fact);
   }
-  if (kind.traffic != nullptr) exclusions::ExcludeUnusedComponents(*kind.traffic, exclude);
+  if (kind.traffic == nullptr) return exclude.Take();
+  exclusions::ExcludeUnusedComponents(*kind.traffic, exclude);
+  exclude.Unless<facts::QueryAnswered>(plan.readers.has_value(), exclusions::kReaders);
+  exclude.Unless<facts::WholeAnswersPromised>(
+      !plan.readers || plan.readers->whole_within != core::AnswerPromise::kInTheEnd, exclusions::kTimedPromise);
   return exclude.Take();
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/member_facts.h"
@@ -18,6 +19,7 @@
 #include "tools/binding/backstops.h"
 #include "tools/binding/hops.h"
 #include "tools/binding/observer.h"
+#include "tools/binding/readers.h"
 #include "tools/binding/span_account.h"
 #include "tools/histories/workload_recorder.h"
 #include "tools/tallies/detection_tally.h"
@@ -266,10 +268,21 @@ void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const 
     run.spans->read += recorded.batch.spans().size();
 }
 
+void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
+                  const CollectorsRun& run) {
+  if (logs.answers() == nullptr || run.timed == nullptr) return;
+  run.timed->queries = QueryCountsOf(*logs.answers(), logs.ledger().index(), now);
+  if (!run.plan->needs.answers) return;
+  const std::uint64_t read = run.spans->read;
+  *run.spans = tally.CountsWithout(logs.answers()->NeverReturned(), logs);
+  run.spans->read = read;
+}
+
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
   if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
   const Cluster cluster = world.config.cluster(*job.plan);
   const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
+  CompleteReaders(*plan);
   if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->exports = ExportTimesOf(*job.traffic);
@@ -287,6 +300,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
                     job.traffic,
                     assignment,
                     &spans};
+  run.reading = ReadingOf(*plan, *job.traffic, *assignment);
   std::optional<sim::SpanCounts> spans_after_loss;
   run.spans_after_loss = &spans_after_loss;
   std::optional<TierTally> tiers;
@@ -315,6 +329,8 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   sim::Report report = world.play(run);
   report.levels->delays = std::move(timed.delays);
   report.levels->late_spans = timed.late_spans;
+  report.levels->queries = std::move(timed.queries);
+  if (!plan->readers) report.announced.resize(report.announced.size() - std::variant_size_v<facts::OfReaders>);
   if (plan->protocol == scenarios::kPlainBackend) report.levels->stored_bytes.reset();  // its store is not simulated
   DropIdleBackstops(*plan, report);
   if (const auto counts = transactions.Counts(core::TrueTime{report.simulated}); counts.begun > 0)
@@ -362,7 +378,8 @@ Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const B
           [config = bound.config](const sim::Plan& plan) { return config.cluster(plan).silent; },
           {},
           {},
-          bound.takes_calls};
+          bound.takes_calls,
+          bound.answers_queries};
 }
 
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {

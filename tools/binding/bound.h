@@ -18,6 +18,9 @@
 #include "tools/tallies/span_tally.h"
 #include "tools/workloads/workload_driver.h"
 
+namespace collector::inline shipped {
+struct Reading;
+}
 namespace tools::witness {
 class Witness;
 }
@@ -86,8 +89,12 @@ struct CollectorsRun : PreparedRun {
   witness::Witness* witness = nullptr;
   std::optional<sim::SpanCounts>* spans_after_loss = nullptr;  // filled by CountSpans; see span_account.h
   SpanTimer* timer = nullptr;
-  sim::ServiceLevels* timed = nullptr;  // with a timer, filled by FinishTimer
+  sim::ServiceLevels* timed = nullptr;            // with a timer, filled by FinishTimer
+  std::shared_ptr<collector::Reading> reading{};  // null: there are no readers
 };
+// Adds `queries` to `run.timed`. A hidden store has lost the spans that no final answer has.
+void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
+                  const CollectorsRun& run);
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
 void FinishTimer(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
                  const CollectorsRun& run);
@@ -121,6 +128,7 @@ struct BoundProtocol {
   bool has_log = false;
   std::span<const FactType> fact_types{}, span_fact_types{};
   bool takes_calls = false;
+  bool answers_queries = false;
 };
 Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin);
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound,

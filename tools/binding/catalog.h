@@ -94,8 +94,12 @@ struct Protocol {
   std::function<std::vector<const char*>(const sim::Plan&)> silent{};
   DefaultBudgets efforts{};
   Overrides ways{};
-  bool takes_calls = false;  // its requests are those of `workload.model`
+  bool takes_calls = false;      // its requests are those of `workload.model`
+  bool answers_queries = false;  // of readers
 };
+
+// Whether it is a backend that only its answers can judge (protocols/backend/backend.h).
+inline bool HidesStore(const Protocol& protocol) { return !protocol.run && protocol.answers_queries && protocol.needs; }
 
 inline bool HasLog(const Protocol& protocol) { return protocol.has_log; }
 

@@ -71,6 +71,9 @@ std::vector<CountLimit> CountLimits(const Protocol& protocol, const sim::Plan& p
   add({"barrier", "batch_collectors"}, {"replicas", 0, nodes, size});
   add({"fenced_lock", "lease_lock"}, {"replicas", 0, others, size + ", including the resource"});
   add({"redlock"}, {"stores", 0, others, size + ", including the resource"});
+  add({"ring"}, {"zones", 0, nodes, size});
+  add({"ring"}, {"replication", 0, std::min(core::ParseCount(value("zones")).value_or(nodes), nodes),
+                 "each owner is another member, and in another zone"});
   add({"saga"}, {"steps", 0, 16, "a saga has at most 16 steps"});
   add({"saga"}, {"checkpoint_every", 50, UINT64_MAX, checkpoints});
   add({"two_phase_commit"}, {"shards", 0, others, size + ", including a coordinator"});

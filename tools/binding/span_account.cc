@@ -8,6 +8,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/account_facts.h"
+#include "protocols/core/text.h"
 #include "tools/binding/after_run.h"
 #include "tools/binding/availability.h"
 
@@ -30,6 +31,19 @@ facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& l
           .stage = late.stage == sim::SpanStage::kEverywhere ? "stored everywhere" : std::string_view(plan.delay_until),
           .never = delays.never() - late.pending,
           .longest = delays.LongestEnded()};
+}
+
+// A hidden store shows its losses only in the traces that were queried, so the true share may exceed the limit.
+void DoubtSampledLosses(std::string_view limit, sim::Report& report) {
+  const sim::SpanCounts& spans = *report.spans;
+  if (!spans.account->lost.contains({"cluster", "not_returned"})) return;
+  const std::uint64_t queried = report.levels->queries.value().traces;
+  const auto monitor = std::ranges::find(report.monitors, limit, &sim::MonitorReport::name);
+  if (queried >= spans.traces || monitor == report.monitors.end() || monitor->outcome != sim::Outcome::kHolds) return;
+  monitor->outcome = sim::Outcome::kInconclusive;
+  monitor->undecided = monitor->is_hopeless = true;
+  monitor->explanation = core::Texts("the backend lost spans, and only ", queried, " of ", spans.traces,
+                                     " traces were queried: raise traces.readers.traces");
 }
 
 }  // namespace
@@ -95,7 +109,8 @@ void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
   if (plan.max_dropped && plan.awaits_late_spans && !report.violation &&
       std::ranges::any_of(spans.account->lost, is_of_cluster)) {
     judge("span-delivery", facts::LossesCounted{spans.emitted, spans.lost, plan.max_dropped->parts_per_billion},
-          std::nullopt);
+          report.levels->queries ? report.levels->queries->a_missing_span : std::nullopt);
+    DoubtSampledLosses("span-delivery", report);
   }
   if (const std::optional<sim::Ratio> limit = plan.max_partial_traces) {
     const sim::TraceCounts& traces = report.tiers ? report.tiers->traces : spans.fates;
@@ -103,6 +118,7 @@ void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
           facts::PartialTracesCounted{spans.traces, traces.whole, traces.partial, traces.in_flight,
                                       limit->parts_per_billion},
           spans.account->a_missing_part);
+    DoubtSampledLosses("partial-traces", report);
   }
   if (const std::optional<sim::Ratio> limit = plan.max_duplicated)
     judge("duplicate-spans",

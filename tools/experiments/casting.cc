@@ -77,7 +77,15 @@ absl::StatusOr<Experiment> PrepareOn(const std::string& protocol, const std::str
 
 std::string WhyNotPlayedBy(const Protocol& protocol, const scenarios::LoadedScenario& scenario) {
   if (scenario.traces && !protocol.collect) return "it carries no collectors";
-  if (!scenario.traces && !protocol.run) return "it serves no clients";
+  const bool may_draw_traces = scenario.proto.has_swarm() && !scenario.proto.has_workload();
+  if (!scenario.traces && !protocol.run && !may_draw_traces) return "it serves no clients";
+  faultline::scenarios::Expect limits = scenario.proto.expect();
+  limits.clear_pooled();
+  const auto first = Catalog().find(scenario.plan.protocol);
+  const bool is_own_hidden = first != Catalog().end() && HidesStore(first->second);
+  if ((HidesStore(protocol) || is_own_hidden) && protocol.name != scenario.plan.protocol && limits.ByteSizeLong() > 0)
+    return "the scenario's expectations rest on the promises of another backend";
+  if (scenario.plan.readers && !protocol.answers_queries) return "it has no store that can be queried";
   if (scenario.plan.protocol == scenarios::kPlainBackend && protocol.name != scenarios::kPlainBackend)
     return "the scenario has a plain backend";
   // Timeouts, faults and expectations of a scenario suit one kind of request.

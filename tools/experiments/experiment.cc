@@ -138,7 +138,8 @@ scenarios::SwarmProtocol SwarmProtocolOf(const Protocol& protocol, std::uint32_t
           {protocol.of_collectors.facts, protocol.of_collectors.messages, protocol.of_collectors.states},
           false,
           can_remove,
-          accepts(core::Order::Kind::kAdd) && !accepts(core::Order::Kind::kTransfer)};
+          accepts(core::Order::Kind::kAdd) && !accepts(core::Order::Kind::kTransfer),
+          HidesStore(protocol)};
 }
 
 Experiment Assemble(scenarios::LoadedScenario scenario, std::vector<tracing::RecordedExport> recorded, bool own_input) {
@@ -231,8 +232,10 @@ absl::StatusOr<scenarios::LoadedScenario> Draw(const Experiment& experiment, std
   // A protocol with a workload of its own is compared by that workload, unless the scenario has traces.
   const bool needs_clients = !protocol.collect || (is_compared && !protocol.workload.empty());
   if (needs_clients && !open.has_traces()) open.mutable_workload();
+  if (is_compared && HidesStore(protocol) && !open.has_workload()) open.mutable_traces();
   // The limit is meant for clients, unless the scenario asks for collectors.
-  if (!open.expect().availability().empty() && !open.has_traces() && !open.swarm().tiers()) open.mutable_workload();
+  if (!open.expect().availability().empty() && !open.has_traces() && !open.swarm().tiers() && protocol.run)
+    open.mutable_workload();
   scenarios::SwarmProtocol for_swarm = SwarmProtocolOf(protocol, base.plan.nodes);
   if (is_compared) {
     for_swarm = {
@@ -342,8 +345,10 @@ absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const RunReque
   if (!entry) {
     return absl::InvalidArgumentError(
         experiment.protocol->name +
-        (experiment.traffic ? " cannot carry collectors; give the scenario a `workload` block instead of `traces`"
-                            : " serves no clients; give the scenario a `traces` block"));
+        (experiment.traffic
+             ? " cannot carry collectors; give the scenario a `workload` block instead of `traces`, or write "
+               "the node as a backend: docs/collectors/own-backend.md"
+             : " serves no clients; give the scenario a `traces` block"));
   }
   absl::StatusOr<sim::Report> report = entry(job);
   if (report.ok()) report->notes.insert(report->notes.begin(), experiment.notes.begin(), experiment.notes.end());

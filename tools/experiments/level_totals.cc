@@ -134,6 +134,7 @@ void LevelTotals::Add(const sim::Report& report) {
   if (report.service && (TakesRequests(report) || report.spans)) level_totals::AddServices(report, *this);
   if (!report.levels) return;
   if (report.levels->delays) level_totals::Add(*report.levels->delays, delays ? *delays : delays.emplace());
+  if (report.levels->queries) (queries ? *queries : queries.emplace(sim::QueryCounts{})).Add(*report.levels->queries);
   level_totals::Add(report.levels->stale_reads, stale_reads);
   level_totals::Add(report.levels->stored_bytes, stored_bytes);
   level_totals::Add(report.levels->bytes_between_regions, bytes_between_regions);

@@ -59,6 +59,7 @@ struct LevelTotals {
   std::optional<Detection> detection{};
   core::Duration longest_lag{};
   std::optional<std::uint64_t> stored_bytes{}, bytes_between_regions{}, bytes_between_nodes{};
+  std::optional<sim::QueryCounts> queries{};
 
   void Add(const sim::Report& report);
 };

@@ -10,6 +10,7 @@
 #include "absl/strings/str_join.h"
 #include "invariants/consistency/check.h"
 #include "invariants/workloads/workload.h"
+#include "protocols/collector/tiers/topology.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
 #include "scenarios/format/meaning.h"
@@ -260,6 +261,19 @@ void CheckWorkload(NameCheck& check, const std::string& path, const Protocol& pr
   CheckCalls(check, plan, workload);
 }
 
+void CheckReaders(NameCheck& check, const std::string& prefix, const Protocol& protocol,
+                  const scenarios::LoadedScenario& scenario) {
+  if (!scenario.traces || !scenario.plan.readers) return;
+  const auto& topology = scenario.traces->topology;
+  if (!protocol.answers_queries) {
+    check.Add(prefix + "traces.readers",
+              absl::InvalidArgumentError(protocol.name + " has no store that can be queried"));
+  } else if (topology && topology->MainDestination() != facts::kBackend) {
+    check.Add(prefix + "traces.readers",
+              absl::InvalidArgumentError("readers query the backend, and no tier exports to it"));
+  }
+}
+
 // `judge` is called only for faults whose names are valid.
 template <class Faults, class Judge>
 void CheckFaults(NameCheck& check, const std::string& list, const Faults& faults, const std::vector<FaultEntry>& known,
@@ -290,6 +304,7 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     CheckParameters(check, prefix + "cluster.config", plan.protocol, plan.config, protocol->parameters);
     if (check.problems() == before) CheckConfig(check, prefix + "cluster.config", *protocol, plan);
     CheckWorkload(check, prefix + "workload", *protocol, plan.workload);
+    CheckReaders(check, prefix, *protocol, scenario);
     const Vocabulary& known = scenario.traces ? protocol->of_collectors : protocol->of_clients;
     CheckTriggers(check, prefix + "faults", plan.faults, known, protocol->ways);
     if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, protocol->ways);

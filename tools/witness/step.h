@@ -19,7 +19,7 @@
 namespace tools::witness {
 
 struct Step {
-  enum class Cause : std::uint8_t { kOther, kLifecycle, kTimer, kCall, kExport, kAnswer, kRefusal };
+  enum class Cause : std::uint8_t { kOther, kLifecycle, kTimer, kCall, kExport, kAnswer, kRefusal, kReading };
 
   // The node's own account of its actions.
   using Claim = std::variant<const facts::SpanEmitted*, const facts::SpanConfirmed*, const facts::SpanDropped*,

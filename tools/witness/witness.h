@@ -26,9 +26,9 @@ class Witness {
   Witness& operator=(const Witness&) = delete;
   ~Witness();
 
-  // Of the cluster's steps, only the arrival of an export matters.
+  // Of the cluster's steps, only the arrival of an export matters. A reader has no part in exporting.
   [[nodiscard]] bool Watches(core::NodeId node, Step::Cause cause) const {
-    return core::Number(node) >= backend_ || cause == Step::Cause::kExport;
+    return core::Number(node) >= backend_ ? cause != Step::Cause::kReading : cause == Step::Cause::kExport;
   }
   // Empties the step's lists. The panel's supplied facts must begin with those of `Supplied`.
   void Judge(Step& step, invariants::internal::Seats& panel);
@@ -54,10 +54,11 @@ class Witnessed : public Panel {
   void OnCause(sim::Lifecycle lifecycle) { Note(Step::Cause::kLifecycle, lifecycle, step_.lifecycle); }
   template <class... Timers>
   void OnCause(const std::variant<Timers...>& timer) {
-    Note(Step::Cause::kTimer, NumberOf(timer), step_.timer);
+    Note(IsOfReader(timer) ? Step::Cause::kReading : Step::Cause::kTimer, NumberOf(timer), step_.timer);
   }
   template <class M>
   static void OnCause(core::NodeId /*from*/, const M& /*m*/) {}
+  void OnCause(core::NodeId /*from*/, const collector::TraceAnswer& /*m*/) { step_.cause = Step::Cause::kReading; }
   void OnCause(core::NodeId /*from*/, const collector::Call& m) { Note(Step::Cause::kCall, m, step_.call); }
   void OnCause(core::NodeId from, const collector::ExportAnswer& m) {
     step_.from = from;
@@ -86,6 +87,10 @@ class Witnessed : public Panel {
     field = value;
   }
 
+  template <class Timer>
+  static bool IsOfReader(const Timer& timer) {
+    return std::holds_alternative<collector::ReaderTimer>(timer);
+  }
   // A tier has one timer.
   template <class Timer>
   static std::uint32_t NumberOf(const Timer& timer) {
@@ -129,6 +134,7 @@ class Witnessed : public Panel {
     }
     for (const auto& record : effects.written) CollectRecord(record);
     for (const auto& change : effects.timers) {  // field by field: a copy of the whole would wait for the node's stores
+      if (IsOfReader(change.timer)) continue;
       Step::TimerChange& seen = step_.timers.emplace_back();
       seen.timer = NumberOf(change.timer);
       if (change.after) seen.after = core::Between{change.after->min, change.after->max};

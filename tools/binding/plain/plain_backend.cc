@@ -19,6 +19,7 @@ Protocol DescribePlainBackend() {
   plain.collect = RunCollectors<Node>;
   // The first message is the substrate's placeholder, which is never sent.
   plain.of_collectors = {{facts.begin(), facts.end()}, {messages.begin() + 1, messages.end()}};
+  plain.answers_queries = true;
   plain.origin = Origin::kShipped;
   return plain;
 }
