@@ -49,6 +49,7 @@ CAMPAIGNS = {
     # It shares the coordination service with protocols that open sessions.
     "two_phase_commit": Campaign(1500, parts=("coordinator", "participant"),
                                  unused="message SessionStatus, timer ExpiryTimer"),
+    "ring": Campaign(1500),
     "batch_collectors": Campaign(1000, parts=("span_batches",)),
 }
 

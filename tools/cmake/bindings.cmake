@@ -1,5 +1,6 @@
 # A generated file binds each header that has a kSummary, so adding a protocol means adding only its header. A protocol
 # that replicates a state machine defines NodeOf; a standalone protocol defines Node, and Backend if it stores spans.
+# One in protocols/backend/ defines only the Node of a tracing backend.
 file(GLOB HEADERS CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} protocols/*/*.h)
 foreach(HEADER ${HEADERS})
   file(STRINGS ${HEADER} SUMMARY REGEX "^inline constexpr std::string_view kSummary")
@@ -12,6 +13,8 @@ foreach(HEADER ${HEADERS})
   file(STRINGS ${HEADER} BACKEND REGEX "^using Backend = ")
   if(NODE_OF)
     set(BINDING "Binding<${NAME}::NodeOf>")
+  elseif(HEADER MATCHES "/backend/")
+    set(BINDING "BackendBinding<${NAME}::Node>")
   else()
     set(BINDING "NodeBinding<${NAME}::Node, ${NAME}::Config>")
     if(BACKEND)
@@ -40,7 +43,11 @@ extern template absl::StatusOr<sim::Report> tools::internal::RunCollectors<${COL
     configure_file(tools/cmake/binding_collectors.cc.in ${PROJECT_BINARY_DIR}/bindings/${NAME}_collectors.cc @ONLY)
   endif()
   configure_file(tools/cmake/binding.cc.in ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc @ONLY)
-  list(APPEND BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
+  if(HEADER MATCHES "/backend/")
+    list(APPEND BACKEND_BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
+  else()
+    list(APPEND BINDINGS ${PROJECT_BINARY_DIR}/bindings/${NAME}.cc)
+  endif()
 endforeach()
 list(APPEND BINDINGS ${PROJECT_SOURCE_DIR}/tools/binding/plain/plain_backend.cc)
 # These are optimised less, and the linker keeps the first copy of a shared template.

@@ -99,6 +99,13 @@ absl::Status AddAll(const std::vector<std::string>& protocols, const FuzzOptions
   return absl::OkStatus();
 }
 
+// A backend has no clients, and states its own promises, so the settings may not be meant for it.
+bool SuitsSwarm(const Protocol& protocol, const std::vector<std::string>& sets) {
+  if (!HidesStore(protocol)) return true;
+  const absl::StatusOr<scenarios::LoadedScenario> swarm = scenarios::LoadScenario("swarm", sets);
+  return !swarm.ok() || WhyNotPlayedBy(protocol, *swarm).empty();
+}
+
 // Every given scenario on every given protocol. Without protocols, each scenario on its own protocol. Without either,
 // the swarm on all protocols.
 absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
@@ -114,7 +121,7 @@ absl::StatusOr<FuzzPlan> MakePlan(const FuzzOptions& options) {
   if (protocols.empty() && !scenarios.empty() && !all) protocols.push_back("");
   if (protocols.empty()) {
     for (const auto& [name, protocol] : Catalog()) {
-      if (!protocol.known_bad) protocols.push_back(name);
+      if (!protocol.known_bad && (all || SuitsSwarm(protocol, options.sets))) protocols.push_back(name);
     }
   }
   if (all) {

@@ -18,7 +18,8 @@ using testing::HasSubstr;
 using testing::Pair;
 
 absl::StatusOr<Experiment> With(const std::string& protocol, const std::vector<std::string>& sets) {
-  const std::string text = "cluster { protocol: '" + protocol + R"(' } run { duration: "3s" settle: "3s" }
+  const std::string traces = protocol == "ring" ? "traces { generated { services: 2 } } " : "";  // it has no clients
+  const std::string text = traces + "cluster { protocol: '" + protocol + R"(' } run { duration: "3s" settle: "3s" }
       faults { kind: "crash" at: "1s" lasts: "2s" targets: "n1" })";
   return Prepare(scenarios::ParseScenario(text, {.name = "x", .file = "x", .folder = ""}, sets).value(), "");
 }

@@ -42,11 +42,14 @@ TEST_F(Causes, AQuietRunOfEachProtocolHolds) {
   int played = 0;
   for (std::string line; std::getline(protocols, line); ++played) {
     const std::string name = line.substr(0, line.find(' '));
-    const std::string quiet = Write("quiet.txtpb", "cluster { protocol: \"" + name +
-                                                       "\" nodes: 3 }\nworkload { clients: 3 }\n"
-                                                       "run { duration: \"5s\" settle: \"10s\" }\n");
+    const bool has_clients = name != "ring";
+    const std::string quiet = Write("quiet.txtpb", absl::StrCat("cluster { protocol: '", name, "' nodes: 3 }\n",
+                                                                has_clients ? "workload { clients: 3 }\n"
+                                                                            : "traces { generated { services: 3 } }\n",
+                                                                "run { duration: '5s' settle: '10s' }\n"));
     for (const std::string more :
          {"", " --set cluster.nodes=1", " --set workload.reads=0%", " --set workload.reads=100%"}) {
+      if (!has_clients && more.find("workload") != std::string::npos) continue;
       const Result result = Faultline(absl::StrCat("run ", quiet, more));
       EXPECT_EQ(result.code, kAsExpected) << name << more << "\n" << result.out;
     }
