@@ -55,6 +55,12 @@ Value Ratio(std::uint64_t part, std::uint64_t whole, std::uint64_t scale) {
   return whole == 0 ? std::nullopt : Value(static_cast<std::uint64_t>(absl::uint128(part) * scale / whole));
 }
 
+// Per million, and rounded up, so that any harm shows.
+Value ShareOf(std::uint64_t part, std::uint64_t whole) {
+  const Value rest = Ratio(whole - part, whole, kMillion);
+  return rest ? Value(kMillion - *rest) : std::nullopt;
+}
+
 template <class Struct, class Member>
 Value Field(const std::optional<Struct>& of, Member Struct::*field) {
   return of ? If(true, *of.*field) : std::nullopt;
@@ -139,6 +145,26 @@ Value Visible(Of of, Statistic statistic) {
 }
 
 Value OfSpans(Of of, std::uint64_t count) { return If(of.summary.spans.runs > 0, count); }
+
+Value ShortAnswers(Of of) {
+  const std::optional<sim::QueryCounts>& queries = of.levels.queries;
+  return queries ? ShareOf(queries->short_answers, queries->answered) : std::nullopt;
+}
+
+Value FailedQueries(Of of) {
+  const std::optional<sim::QueryCounts>& queries = of.levels.queries;
+  return queries ? ShareOf(queries->failed, queries->answered + queries->failed) : std::nullopt;
+}
+
+Value LastShortAnswer(Of of) {
+  const std::optional<core::Duration> at = of.levels.queries ? of.levels.queries->last_short : std::nullopt;
+  return If(at.has_value(), at.value_or(core::Duration{}));
+}
+
+template <std::uint32_t kPercent>
+Value UntilWhole(Of of) {
+  return of.levels.queries ? Percentile(of.levels.queries->until_whole, kPercent) : std::nullopt;
+}
 
 Value TimeToDecide(Of of) {
   return of.levels.has_decisions ? Field(of.summary.tiers, &sim::TierCounts::mean_decision) : std::nullopt;
@@ -416,6 +442,55 @@ constexpr Figure kFigures[] = {
      "",
      kNone,
      {"delay of writes until", "on all nodes", "longest"}},
+
+    // Queries for traces.
+    {"short_answers_ppm",
+     "answers that lack a span",
+     kShare,
+     kHigher,
+     kFelt,
+     kAlarm,
+     &ShortAnswers,
+     "",
+     kNone,
+     {},
+     !kIsInBrief,
+     "answers begin to lack spans",
+     "no answer lacks a span"},
+    {"last_short_answer_ns", "last short answer, at", kTime, kHigher, kFelt, kRow, &LastShortAnswer},
+    {"until_whole_median_ns",
+     "median time until a trace is whole",
+     kTime,
+     kHigher,
+     kFelt,
+     kRow,
+     &UntilWhole<50>,
+     "",
+     kNone,
+     {"delay of traces until", "whole", "median"}},
+    {"until_whole_p99_ns",
+     "99th percentile of the time until a trace is whole",
+     kTime,
+     kHigher,
+     kFelt,
+     kRow,
+     &UntilWhole<99>,
+     "",
+     kNone,
+     {"delay of traces until", "whole", "99 %"}},
+    {"until_whole_longest_ns",
+     "longest time until a trace is whole",
+     kTime,
+     kHigher,
+     kFelt,
+     kRow,
+     &UntilWhole<100>,
+     "",
+     kNone,
+     {"delay of traces until", "whole", "longest"}},
+    {"failed_queries_ppm", "queries that fail", kShare, kHigher, kFelt, kAlarm, &FailedQueries},
+    {"promise_lapsed_runs", "runs beyond the promise", kCount, kHigher, kFelt, kAlarm,
+     [](Of of) { return Field(of.levels.queries, &sim::QueryCounts::lapses); }},
 
     // Spans and traces.
     {"spans_lost",

@@ -24,6 +24,7 @@
 #include "tools/explaining/export_follower.h"
 #include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/protocol_story.h"
+#include "tools/explaining/span_answers.h"
 #include "tools/explaining/span_custody.h"
 #include "tools/support/number_text.h"
 
@@ -39,7 +40,8 @@ class SpanFollower {
                    facts::Crashed, facts::CollectorStarted, facts::SpanAccepted, facts::SpanForwarded, facts::SpanFiled,
                    facts::ReportMerged, facts::SpanDiscarded, facts::AttemptEnded, facts::TraceRouted,
                    facts::TraceFetched, facts::TraceDecided, facts::TraceFinalized, facts::ProcessorChanged,
-                   facts::SnapshotTaken, facts::SnapshotRestored, witness::Step>;
+                   facts::SnapshotTaken, facts::SnapshotRestored, facts::SpanWritten, facts::TraceQueried,
+                   facts::SpanReturned, facts::QueryAnswered, witness::Step>;
 
   SpanFollower(const Experiment& experiment, const SpanSubject& subject, std::uint64_t last)
       : subject_(subject),
@@ -48,7 +50,8 @@ class SpanFollower {
         topology_(experiment.traffic->tiers.topology.get()),
         labels_(experiment, subject.trace),
         names_(NodeNamesOf(experiment)),
-        members_(experiment.scenario.plan.nodes) {}
+        members_(experiment.scenario.plan.nodes),
+        is_store_hidden_(HidesStore(*experiment.protocol)) {}
 
   template <class F>
   void On(core::NodeId node, const F& f, core::TrueTime now) {
@@ -101,6 +104,7 @@ class SpanFollower {
     std::set<Lane> unrestored{};       // collectors that are starting, and have not found it on their disk yet
     bool was_stored = false, is_sampled_out = false;
     std::string loss{};  // of the last copy that was lost
+    SpanAnswers answers{};
   };
   struct Process {
     bool is_collector = false, decides = false, has_decided = false, is_down = false;
@@ -220,10 +224,16 @@ class SpanFollower {
     line.type = core::TypeName<facts::SnapshotTaken>();
   }
   void Note(const facts::SpanCarried& /*f*/, Span& span) {
-    span.receivers.insert(node_);
+    // The nodes of a backend also pass a span around to answer each query.
+    const bool is_new = span.receivers.insert(node_).second;
+    if (is_store_hidden_ && node_ < members_ && (!is_new || span.answers.is_asked_for)) return;
+    if (is_store_hidden_) span.answers.holders.insert(node_);
     Tell(span, "receives").line.kind = Kind::kMessage;
   }
-  void Note(const facts::SpanAcknowledged& /*f*/, Span& span) { Tell(span, "acknowledges"); }
+  void Note(const facts::SpanAcknowledged& /*f*/, Span& span) {
+    span.answers.is_acknowledged = true;
+    Tell(span, "acknowledges");
+  }
   void Note(const facts::SpanStored& /*f*/, Span& span) { Store(span); }
   void Note(const facts::SpanRefused& /*f*/, Span& span) { Lose(span, "refuses", " for good", "refused by "); }
   void Note(const facts::StoreShared& /*f*/) { is_store_shared_ = true; }
@@ -233,9 +243,29 @@ class SpanFollower {
   void Store(Span& span) {
     const bool is_repeat = std::exchange(span.was_stored, true);
     span.stores.insert(node_);
+    if (is_store_hidden_ && node_ < members_) return;
     SpanAct& act = Tell(span, "stores");
     act.is_never_folded = true;  // some invariants forbid a second store
     if (is_repeat) act.line.detail = Detail::kReplica;
+  }
+
+  void Note(const facts::SpanWritten& /*f*/, Span& span) {
+    if (span.answers.writers.insert(node_).second) Tell(span, "has written", " to its disk");
+  }
+  void Note(const facts::TraceQueried& f) {
+    for (auto& [content, span] : spans_) span.answers.Ask(node_, f.query);
+  }
+  static void Note(const facts::SpanReturned& /*f*/, Span& span) { span.answers.is_in_answer = true; }
+  void Note(const facts::QueryAnswered& f) {
+    for (auto& [content, span] : spans_) {
+      const std::optional<bool> has_it = span.answers.Answer(node_, f);
+      if (!has_it) continue;
+      const auto is_twin = [id = span.id](const auto& other) { return other.second.id == id; };
+      SpanAct& act = Tell(span, *has_it ? "answers a query with" : "answers a query without",
+                          std::ranges::count_if(spans_, is_twin) > 1 ? ", one of several with its id" : "");
+      act.line.lanes = {core::Number(f.node)};
+      act.line.failed = !*has_it;
+    }
   }
 
   // Only its restart shows what a collector's disk has kept.
@@ -246,6 +276,8 @@ class SpanFollower {
     for (auto& [content, span] : spans_) {
       span.receivers.erase(node_);
       if (process.is_collector) continue;
+      if (node_ < members_ && span.answers.holders.erase(node_) > 0 && !span.answers.writers.contains(node_))
+        Tell(span, "goes down, and has not written", " to its disk").line.failed = true;
       if (!is_store_shared_) span.stores.erase(node_);
       if (std::exchange(span.at[node_], {}).owed() != 0)
         Lose(span, "loses", ", which it had only in memory", "lost in a crash of ");
@@ -434,7 +466,10 @@ class SpanFollower {
     if (row.fate == kStored) return;
     const auto holder = std::ranges::find_if(span.at, [](const auto& at) { return at.second.owed() != 0; });
     row.is_missing = span.stores.empty() && holder == span.at.end() && !span.is_sampled_out;
-    if (!span.stores.empty()) {
+    if (span.answers.is_missing) {
+      row.is_missing = true;
+      row.fate = "not in the last answer";
+    } else if (!span.stores.empty()) {
       row.fate = kStored;
     } else if (holder != span.at.end()) {
       const bool waits = !processes_.at(holder->first).is_down && HasAllCopies(holder->first);
@@ -513,7 +548,8 @@ class SpanFollower {
     if (delivery.kind != sim::Entry::Kind::kMessage) return;
     act.line.peer = core::Number(delivery.peer);
     act.rest = " from " + NameOfNode(names_, *act.line.peer);
-    if (std::max(act.line.lanes.front(), *act.line.peer) < members_) act.line.detail = Detail::kReplica;
+    if (std::max(act.line.lanes.front(), *act.line.peer) < members_ && !is_store_hidden_)
+      act.line.detail = Detail::kReplica;
   }
 
   const SpanSubject subject_;
@@ -523,6 +559,7 @@ class SpanFollower {
   const SpanLabels labels_;
   const std::vector<std::string> names_;
   const std::uint32_t members_;
+  const bool is_store_hidden_;
   std::map<core::Fingerprint, Span> spans_;
   std::map<std::uint64_t, Waterfall::Span> rows_;  // these three by id
   std::map<std::uint64_t, core::Duration> began_;  // in true time

@@ -85,6 +85,10 @@ class SubjectFinder {
         [&](const Emitted& span) { return span.emitted_at >= from && passed_at(span) == core::Duration::max(); }));
   }
 
+  [[nodiscard]] std::optional<SpanSubject> LostOrMissing(const sim::Report& report) const {
+    const bool has_short_answer = report.levels && report.levels->queries && report.levels->queries->a_missing_span;
+    return has_short_answer ? Alone(spans_.Find(KeyOf(*report.levels->queries->a_missing_span))) : FirstLost();
+  }
   [[nodiscard]] std::optional<SpanSubject> FirstLost() const {
     if (const Emitted* dropped = First([](const Emitted& span) { return span.is_dropped && !span.has_ended; }))
       return Alone(dropped);
@@ -216,7 +220,7 @@ absl::StatusOr<sim::Report> FindSubject(ObservedRun run, const Question& questio
   } else if (const std::optional<ToldOutage> outage = ToldOutage::Of(*report); outage && question.empty()) {
     subjects.found = finder.WaitingIn(*outage);
   } else if (question.empty()) {
-    subjects.found = report->violation ? finder.Of(*report->violation) : finder.FirstLost();
+    subjects.found = report->violation ? finder.Of(*report->violation) : finder.LostOrMissing(*report);
   }
   return report;
 }

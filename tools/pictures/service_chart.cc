@@ -77,17 +77,19 @@ class ServiceCharter {
 
   // --- delays ---
 
+  static bool HasReplicas(const RunService& run) { return run.levels.delays && run.levels.delays->has_replicas; }
+
   void AddDelaysOfSpans() {
     const auto add = [this](sim::SpanStage stage, const char* title, const char* until) {
       const auto i = static_cast<std::size_t>(stage);
       AddRowOfRegions({Kind::kDelays, title, absl::StrCat("from a span's end until ", until), {}, "never"},
-                      [this, i](const RunService& /*run*/, const Region& region) {
+                      [this, i, stage](const RunService& run, const Region& region) {
+                        if (stage == sim::SpanStage::kEverywhere && !HasReplicas(run)) return Series{};
                         const auto delays_of = [i](const Step& step) -> const sim::Delays& { return step.spans[i]; };
                         return DelaySeries(region, delays_of, "never", region.pending[i]);
                       });
     };
-    const bool has_replicas =
-        Any([](const RunService& run) { return run.levels.delays && run.levels.delays->has_replicas; });
+    const bool has_replicas = Any(HasReplicas);
     add(sim::SpanStage::kAcknowledged, "Delay until acknowledged", "its application has the acknowledgement");
     // A cluster that takes the exports itself stores a span about when it acknowledges it.
     if (!has_replicas || Any(&RunService::has_later_hops))

@@ -186,7 +186,7 @@ class ServiceDrawing {
     const int above = has_lanes ? y_ - 17 : y_;  // those titles are short, and stand beside their lanes
     ForEachColumn([&](std::size_t column, int left) {
       const Panel& panel = row.panels[column];
-      if (panel.empty()) Text(left, above + 17, "muted", "none");
+      if (panel.empty()) Text(left, above + 17, "muted", row.kind == Kind::kDelays ? "not measured" : "none");
       y_ = std::max(
           {y_, above + 17, has_lanes ? DrawLanes(row, panel, left, above) : DrawLabels(row, panel, left, above)});
     });

@@ -104,6 +104,14 @@ std::optional<sim::SpanCounts> SpanTally::CountsIfUnheldAreLost(const Logs& logs
   return CountsWith(unheld, logs);
 }
 
+sim::SpanCounts SpanTally::CountsWithout(const invariants::SpanSet& unreturned, const Logs& logs) const {
+  sim::SpanCounts counts = CountsWith(unreturned, logs);
+  counts.stored -= std::min(counts.stored, unreturned.Count());
+  if (auto loss = counts.account->lost.extract({"cluster", "disk_lost"}))
+    counts.account->lost[{"cluster", "not_returned"}] = loss.mapped();
+  return counts;
+}
+
 // `vanished`: the spans that the cluster has acknowledged, and lost.
 sim::SpanCounts SpanTally::CountsWith(const invariants::SpanSet& vanished, const Logs& logs) const {
   const invariants::SpanLedger& ledger = logs.ledger();

@@ -73,6 +73,8 @@ class SpanTally {
   // The same if each acknowledged span that no node holds in memory is lost, and not merely unread on a disk. None:
   // there is no such span.
   [[nodiscard]] std::optional<sim::SpanCounts> CountsIfUnheldAreLost(const Logs& logs) const;
+  // The same for a backend whose store is hidden, and whose answers lack these acknowledged spans.
+  [[nodiscard]] sim::SpanCounts CountsWithout(const invariants::SpanSet& unreturned, const Logs& logs) const;
   [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
 
  private:

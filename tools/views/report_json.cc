@@ -11,6 +11,7 @@
 #include "tools/views/monitor_json.h"
 #include "tools/views/not_judged_report.h"
 #include "tools/views/programs_report.h"
+#include "tools/views/query_report.h"
 #include "tools/views/service_report.h"
 #include "tools/views/span_report.h"
 #include "tools/views/tier_report.h"
@@ -259,6 +260,7 @@ std::string ReportJson(const sim::Report& report) {
   if (report.needed_lossless_phase) out.Flag("lossless_phase", true);
   WriteLevels(report, out);
   WriteNotJudged(report, out);
+  WriteQueries(report, out);
   out.EndObject();
   return out.Take();
 }

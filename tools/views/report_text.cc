@@ -24,6 +24,7 @@
 #include "tools/views/not_judged_report.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
+#include "tools/views/query_report.h"
 #include "tools/views/service_report.h"
 #include "tools/views/span_report.h"
 #include "tools/views/tier_report.h"
@@ -350,7 +351,7 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
   if (report.spans && report.spans->fates.partial + report.spans->fates.lost + report.spans->fates.sampled_out > 0)
     text += Label("traces") + TraceFatesText(report.spans->fates) + "\n";
-  text += LinesText(DescribeDelays(plan, amounts));
+  text += LinesText(DescribeDelays(plan, amounts)) + LinesText(DescribeQueries(amounts));
   if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
   if (report.spans && report.spans->broken_traces > 0)
     text += Label("broken") + Count(report.spans->broken_traces, "trace") + ", by damaged headers\n";
@@ -380,7 +381,7 @@ std::string LoadLines(const sim::Plan& plan, const Summary& summary) {
     text += Label("unsupported") + Count(runs, "run") + ": " + scenarios::Printable(reason) + "\n";
   text += LinesText(DescribeService(plan, summary, nullptr));
   if (summary.tiers) text += TierLines(*summary.tiers);
-  text += LinesText(DescribeDelays(plan, summary));
+  text += LinesText(DescribeDelays(plan, summary)) + LinesText(DescribeQueries(summary));
   text += SpanLines(summary.spans, &plan);
   if (summary.transactions) text += TransactionLines(*summary.transactions);
   if (summary.halted > 0) text += Label("halted") + Count(summary.halted, "node") + ": they cannot trust their disks\n";
