@@ -1,5 +1,5 @@
 #!/bin/sh
-# Follows docs/tutorial.md in an empty folder, against an installed faultline. tutorial.awk defines the steps.
+# Follows docs/tutorial.md and the guide to backends against an installed faultline. tutorial.awk defines the steps.
 #
 #   tutorial.sh [BUILD]      without BUILD, faultline must be installed already
 set -eu
@@ -59,3 +59,4 @@ unset GITHUB_ACTIONS # it adds annotations to the output
 . "$here/../examples/ports.sh"
 sed "s/\\b830\\([0-2]\\)\\b/$ports\\1/g" "$here/../../docs/tutorial.md" >"$work/tutorial.md"
 follow "$work/tutorial.md"
+follow "$here/../../docs/collectors/own-backend.md"

@@ -104,7 +104,8 @@ std::vector<std::string> Pages() {
   for (const char* folder : {"docs", "invariants", "protocols", "scenarios", "sim", "tests", "tools"}) {
     for (const auto& file : std::filesystem::recursive_directory_iterator(Root() / folder)) add(file);
   }
-  std::erase(pages, "docs/tutorial.md");  // it compiles code, so its own test plays it against an installation
+  // These compile code, so their own test plays them against an installation.
+  for (const char* guide : {"docs/tutorial.md", "docs/collectors/own-backend.md"}) std::erase(pages, guide);
   // These need servers, so tests/docs/guide.sh plays them.
   for (const char* guide : {"docs/collectors/services.md", "docs/guides/flaky-tests.md", "docs/servers/own-server.md",
                             "docs/servers/operating.md", "docs/servers/workloads.md", "docs/servers/packs.md",
