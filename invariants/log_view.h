@@ -27,6 +27,12 @@
 #include "protocols/core/variants.h"
 
 namespace invariants {
+class AnswerView;
+}  // namespace invariants
+// Without this, a source that also includes boxed_definitions.h would need the complete type.
+extern template class core::Boxed<invariants::AnswerView>;
+
+namespace invariants {
 
 struct Link {
   core::Epoch epoch;
@@ -67,7 +73,6 @@ using LedgerFact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts:
                                 facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
                                 facts::ReportMerged, facts::Crashed>;
 
-class AnswerView;
 using AnswerFact =
     std::variant<facts::ReaderStarted, facts::SpanEmitted, facts::SpanAcknowledged, facts::TraceQueried,
                  facts::SpanReturned, facts::QueryAnswered, facts::Crashed, facts::TimeToSettle, facts::InCore>;
