@@ -7,6 +7,7 @@ import random
 from collections.abc import Callable
 
 LOGS = ("raft", "multi_paxos", "zab")
+BACKENDS = ("ring",)  # they serve no clients
 STORES = (*LOGS, "gossip", "causal_broadcast", "async_replication", "virtual_synchrony")
 WITH_SESSIONS = ("barrier", "batch_collectors", "fenced_lock", "lease_lock")
 # These locks are known to break, so the deployments do not ask for mutual exclusion.
@@ -95,7 +96,7 @@ class Deployment:
             self.config[key] = value
 
     def load(self) -> str:
-        if self.has_spans:
+        if self.has_spans or self.protocol in BACKENDS:
             size = self.dice.choice(("", " span_size: 500", " span_size: 500", " span_size: 2000"))
             tier = self.dice.choice(("", "", "", ' tiers { name: "gateway" like: "collector" }'))
             rate = max(1, self.requests // 2 // self.seconds)
