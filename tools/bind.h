@@ -1,6 +1,6 @@
 // Bind: makes a protocol available to the command line. A file is generated for each header under protocols/ that has a
 // kSummary. It instantiates Binding with the header's NodeOf, or NodeBinding with its Node if the protocol replicates
-// nothing, or BackendBinding if it is a tracing backend.
+// nothing. A tracing backend uses bind_backend.h.
 #pragma once
 
 #include <algorithm>
@@ -17,7 +17,6 @@
 #include "absl/status/status.h"
 #include "absl/strings/str_cat.h"
 #include "invariants/invariant.h"
-#include "protocols/backend/adapter.h"
 #include "protocols/collector/collector.h"
 #include "protocols/convergence/multi_value.h"
 #include "protocols/convergence/replica.h"
@@ -327,19 +326,6 @@ constexpr BoundProtocol Bound() {
           .takes_calls = core::ServesCalls<Node>};
 }
 
-template <class Node>
-constexpr BoundProtocol BoundBackend() {
-  using Adapter = backend::Adapter<Node>;
-  using Config = typename Adapter::Config;
-  return {.parameters = DescribeParameters<Config>,
-          .config = kConfiguration<Adapter>,
-          .draw_config = DrawParameters<Config>,
-          .needs = NeedsOf<Config>,
-          .collect = RunCollectors<collector::NodeOf<Adapter>>,
-          .of_collectors = kNames<collector::NodeOf<Adapter>>,
-          .answers_queries = true};
-}
-
 }  // namespace internal
 
 template <template <class> class NodeOf>
@@ -377,15 +363,6 @@ struct NodeBinding {
     }
     internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);
-  }
-};
-
-// Binds a tracing backend (protocols/backend/backend.h). It serves no clients, and its runs always have readers.
-template <class Node>
-struct BackendBinding {
-  BackendBinding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
-    internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
-    internal::AddBound(name, summary, internal::BoundBackend<Node>(), origin);
   }
 };
 

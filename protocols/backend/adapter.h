@@ -22,7 +22,7 @@
 #include "protocols/core/healthy.h"
 #include "protocols/tracing/decision.h"
 
-namespace backend {
+namespace backend::inline shipped {
 namespace internal {
 
 // Calls `f` with each span anywhere in a message or record.
@@ -296,4 +296,4 @@ struct Adapter {
   }
 };
 
-}  // namespace backend
+}  // namespace backend::inline shipped

@@ -25,7 +25,7 @@
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
 
-namespace backend {
+namespace backend::inline shipped {
 
 using TraceId = tracing::TraceId;
 // Two spans are the same if their `content` is equal. Different spans may share an `id`.
@@ -58,4 +58,4 @@ struct Query {
 // A backend's `Config` states it with `backend::Promise Promise() const`.
 using Promise = core::AnswerPromise;
 
-}  // namespace backend
+}  // namespace backend::inline shipped

@@ -41,7 +41,7 @@ BEGIN {
   count = split("support import histories tallies witness workloads applicability binding verdicts fact_logs programs experiments findings explaining comparing shrinking views sizing pictures seam fuzzing commands properties conformance", layers, " ")
   for (i = 1; i <= count; ++i) rank[layers[i]] = i
   # These stay directly in tools/, where users include them.
-  layer_of["tools/bind.h"] = "binding"
+  layer_of["tools/bind.h"] = layer_of["tools/bind_backend.h"] = "binding"
   layer_of["tools/rapidcheck.h"] = "properties"
   layer_of["tools/options.h"] = layer_of["tools/commands.h"] = layer_of["tools/main.cc"] = "commands"
 }

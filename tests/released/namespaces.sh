@@ -28,6 +28,7 @@ for name in $names; do
   for file in ledger.h ledger.cc never_goes_back.cc; do
     sed "s/namespace ledger/namespace $name/; s/ledger::/$name::/g" "$here/example/$file" >"$name/$file"
   done
+  echo 'int backend, ring;' >>"$name/ledger.cc" # tools/bind.h declares no namespace that is newer than the releases
   echo "faultline_program($name $name/ledger.cc $name/never_goes_back.cc)" >>CMakeLists.txt
 done
 # Without optimisation nothing is inlined, so every function can collide.

@@ -2,7 +2,7 @@
 # are internal. ROOTS has the source folder and the build folder, and TO is the folder for headers.
 cmake_minimum_required(VERSION 3.25)
 list(GET ROOTS 0 source)
-set(wanted invariants/invariant.h tools/bind.h tools/conformance/suite.h tools/rapidcheck.h
+set(wanted invariants/invariant.h tools/bind.h tools/bind_backend.h tools/conformance/suite.h tools/rapidcheck.h
   tools/runtime/driver.h tools/runtime/json_api.h)  # faultline_server includes the last two
 file(GLOB found RELATIVE ${source} ${source}/protocols/core/*.h ${source}/protocols/core/facts/*.h
   ${source}/protocols/foreign/*.h)

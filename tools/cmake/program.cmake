@@ -44,7 +44,7 @@ function(faultline_precompile_now name)
     cmake_path(ABSOLUTE_PATH source OUTPUT_VARIABLE path)
     if(EXISTS "${path}")
       # A macro that the source defines may change the header's meaning.
-      file(STRINGS "${path}" lines REGEX "^ *# *(include.*tools/bind\\.h|define|undef)")
+      file(STRINGS "${path}" lines REGEX "^ *# *(include.*tools/bind(_backend)?\\.h|define|undef)")
       if(lines MATCHES "tools/bind" AND NOT lines MATCHES "# *(define|undef)")
         list(REMOVE_ITEM others "${source}")
       endif()

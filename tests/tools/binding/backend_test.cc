@@ -7,7 +7,7 @@
 
 #include "gmock/gmock.h"
 #include "sim/service_levels.h"
-#include "tools/bind.h"
+#include "tools/bind_backend.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/summary.h"
 
