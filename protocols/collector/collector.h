@@ -211,10 +211,13 @@ struct NodeOf {
           } else if constexpr (std::is_same_v<M, Call>) {
             const auto context = tracing::ParseTraceparent(m.traceparent);
             if (context) f(facts::ContextCarried{ToFact(context->trace), context->parent.value});
-          } else if constexpr (core::AlternativeOf<M, typename Substrate::Message> && HidesStore<Substrate>) {
-            Substrate::ForEachSpan(m, [&f](const tracing::SpanSummary& span) { f(facts::SpanCarried{span.content}); });
           } else if constexpr (core::AlternativeOf<M, typename Substrate::Message>) {
-            Substrate::ForEachCommand(m, carried);
+            // A condition of its own, since clang 14 looks up the members of Substrate before it knows M.
+            if constexpr (HidesStore<Substrate>) {
+              Substrate::ForEachSpan(m, [&f](const auto& span) { f(facts::SpanCarried{span.content}); });
+            } else {
+              Substrate::ForEachCommand(m, carried);
+            }
           }
         },
         message);
