@@ -62,9 +62,9 @@ TEST(Readers, ManyApplicationsTakeTurnsOverTheWholeLoad) {
 TEST(Readers, ALossInASampleDoesNotMeetALimitOnAllSpans) {
   // No member has written to its disk by then, so about 6 % of the spans are lost.
   const std::string run = std::string(kAllCrash) + "--set 'faults[0].at=4s' --set traces.readers.crashes=0 ";
-  for (const std::string limit :
+  for (const char* limit :
        {"--set expect.max_dropped=2%", "--set expect.max_dropped=100% --set expect.max_partial_traces=2%"})
-    EXPECT_THAT(Said(2, run + "--set traces.readers.traces=100 " + limit), HasSubstr("raise traces.readers.traces"));
+    EXPECT_THAT(Said(2, run + limit + " --set traces.readers.traces=100"), HasSubstr("raise traces.readers.traces"));
   EXPECT_THAT(Said(1, run + "--set traces.readers.traces=10000 --set expect.max_dropped=2%"),
               HasSubstr("VIOLATED  span-delivery"));
 }
