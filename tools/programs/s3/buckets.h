@@ -23,6 +23,7 @@ struct Object {
 
 struct Upload {
   std::string key{}, fields{};
+  core::Duration begun{};                   // the object will have this as its time of modification
   std::map<std::uint64_t, Object> parts{};  // by number
 };
 
