@@ -18,7 +18,7 @@ struct Answer {
   std::string body{};
 };
 
-// An operation's `Unsupported` names only what it lacks. The store adds the method and the path.
+// An operation's `Unsupported` names only the missing feature. The store adds the method and the path.
 using Outcome = std::variant<Answer, Unsupported>;
 
 struct Code {

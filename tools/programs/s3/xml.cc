@@ -12,7 +12,7 @@ constexpr std::size_t kMostBytes = 8 << 20, kMostElements = 100'000, kDeepest = 
 constexpr std::pair<std::string_view, char> kEntities[] = {
     {"lt", '<'}, {"gt", '>'}, {"amp", '&'}, {"quot", '"'}, {"apos", '\''}};
 
-// §4.1: the character, in UTF-8, for what stands between "&" and ";".
+// §4.1: the character in UTF-8. The reference comes without its "&" and ";".
 std::optional<std::string> Resolve(std::string_view reference) {
   for (const auto& [name, letter] : kEntities) {
     if (name == reference) return std::string{letter};
