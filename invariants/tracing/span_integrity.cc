@@ -6,6 +6,7 @@
 
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
+#include "protocols/core/facts/answer_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/text.h"
@@ -23,8 +24,8 @@ std::uint32_t ChecksumOfIds(const F& f) {
 }
 
 struct SpanIntegrity {
-  using OptionalFacts =
-      std::variant<facts::SpanDecoded, facts::SpanReceived, facts::SpanReturned, facts::QueryAnswered>;
+  using OptionalFacts = std::variant<facts::SpanDecoded, facts::SpanReceived, facts::SpanReturned, facts::QueryAnswered,
+                                     facts::AnswerFlawed>;
 
   // The content identifies a span and covers every field. A store also announces the ids, which are compared too.
   core::List<std::uint32_t> checksums;  // by span; 0: nobody emitted it
@@ -79,6 +80,11 @@ struct SpanIntegrity {
         return answered("whose start or end differs from the one that was exported");
     }
     return Ruling::Fine(static_cast<std::uint32_t>(spans.size()));
+  }
+
+  static Ruling On(core::NodeId /*reader*/, const facts::AnswerFlawed& f) {
+    return Ruling::Broken(core::Texts(f.node, " answered a query for ", TraceText(f.trace), " with ") + f.with)
+        .With({.nodes = {f.node}, .span = f.span});
   }
 
   static Ruling On(core::NodeId /*node*/, const facts::SpanAltered& f) {

@@ -15,6 +15,7 @@
 #include "scenarios/format/kind.h"
 #include "scenarios/format/latency.h"
 #include "scenarios/format/plain_fields.h"
+#include "scenarios/format/program_storage.h"
 #include "scenarios/format/program_traces.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/programs.h"
@@ -108,7 +109,8 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     to.plan.exporter.tcp = ExportsOverTcp(from);
     to.traces->topology = ReadTiers(from.traces(), *this, to.plan);
     ReadRegional(from, to.plan);
-    if (from.traces().has_readers()) to.plan.readers = ReadReaders(from.traces().readers(), *this);
+    if (from.traces().has_readers() || HasQueries(from))
+      to.plan.readers = ReadReaders(from.traces().readers(), HasPrograms(from), *this);
     // TCP discards a duplicate. A `like` alone does not, since its runs without a loss keep their released digests.
     if (from.traces().transport() == "tcp") to.plan.exporter.duplicate = {};
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
@@ -119,8 +121,6 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     ReadWorkload(from.workload(), to.plan.workload);
   }
   ReadTransport(from);
-  if (from.traces().has_readers() && HasPrograms(from))
-    Problem("traces.readers", "only a simulated backend can be queried; these are programs");
   if (from.faults_size() > kMostFaults)
     Problem("faults", "want at most 1000 faults, got " + std::to_string(from.faults_size()));
   for (int i = 0; i < std::min(from.faults_size(), kMostFaults); ++i)

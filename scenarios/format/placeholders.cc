@@ -154,7 +154,8 @@ class Expander {
     if (placeholder.starts_with("each ")) return Fail("want {{end}} before the next {{each}}");
     if (placeholder.starts_with("newest "))
       return Fail("want an absolute path with /*/ for the version after `newest`");
-    if (placeholder == "backend") return Fail("only a scenario with `traces` has a {{backend}}");
+    if (placeholder == "backend")
+      return Fail("only a scenario with `traces` has a {{backend}}, unless a program has `query`");
     std::vector<std::string> known(kPlaceholderWords.begin(), kPlaceholderWords.end());
     for (const core::Parameter& variable : viewpoint_.variables) known.push_back(variable.key);
     known.push_back("n" + std::to_string(viewpoint_.members - 1) + ".address");
@@ -172,7 +173,8 @@ class Expander {
     }
     if (placeholder == "folder") return std::string(sim::programs::kNodeFolder);
     if (placeholder == "scenario") return std::string(sim::programs::kScenarioFolder);
-    if (placeholder == "backend" && viewpoint_.has_backend) return Property("address", viewpoint_.members);
+    if (placeholder == "backend" && viewpoint_.own_server == sim::programs::OwnServer::kBackend)
+      return Property("address", viewpoint_.members);
     if (std::string_view digits = placeholder; TakeWord(digits) == "bytes") return core::DecodeHex(digits);
     if (std::string_view pattern = placeholder; TakeWord(pattern) == "newest")
       return FolderOfNewest(pattern, viewpoint_.root.get());
@@ -184,7 +186,7 @@ class Expander {
 
   [[nodiscard]] std::optional<std::string> Property(std::string_view property, std::uint32_t node) const {
     const std::uint32_t members = viewpoint_.members;
-    if (property == "name") return HostName({viewpoint_.groups, members, node, viewpoint_.has_backend});
+    if (property == "name") return HostName({viewpoint_.groups, members, node, viewpoint_.own_server});
     if (property == "number") return std::to_string((node < members ? node : node - viewpoint_.first_client()) + 1);
     if (property == "address") return sim::programs::IpText(sim::programs::IpOf(node, viewpoint_.first_ip));
     return std::nullopt;

@@ -30,13 +30,15 @@ inline constexpr std::array kPlaceholderWords{"name",    "number", "address", "f
 struct Viewpoint {
   std::span<const sim::programs::GroupPlan> groups;
   std::uint32_t members = 0;
-  std::uint32_t node = 0;  // the backend and the clients follow the members
-  bool has_backend = false;
+  std::uint32_t node = 0;  // faultline's own server and the clients follow the members
+  sim::programs::OwnServer own_server{};
   std::vector<core::Parameter> variables{};
   sim::programs::Ip first_ip = sim::programs::kFirstIp;
   std::shared_ptr<const sim::programs::Root> root{};  // null: this machine's
 
-  [[nodiscard]] std::uint32_t first_client() const { return members + (has_backend ? 1 : 0); }
+  [[nodiscard]] std::uint32_t first_client() const {
+    return members + (own_server != sim::programs::OwnServer::kNone ? 1 : 0);
+  }
 };
 
 // "n2", "c0".

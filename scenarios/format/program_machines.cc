@@ -4,6 +4,7 @@
 #include <set>
 
 #include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/os.h"
 #include "scenarios/format/command_words.h"
@@ -73,6 +74,12 @@ class MachineReader {
   void AddPlayed(std::string host) {
     machines_.emplace_back().node = viewpoint_.node++;
     hosts_.push_back({std::move(host)});
+  }
+  // A client may name the bucket in the host, as in traces.s3.
+  void AddObjectStore(const std::vector<std::string>& buckets) {
+    const std::string host(sim::programs::kObjectStoreName);
+    AddPlayed(host);
+    for (const std::string& bucket : buckets) hosts_.back().push_back(absl::StrCat(bucket, ".", host));
   }
   void AddHost(std::string host) { hosts_.push_back({std::move(host)}); }
 
@@ -346,22 +353,23 @@ sim::programs::Ip FirstIpOf(const faultline::scenarios::Cluster& cluster) {
 
 void ReadMachines(const Scenario& scenario, const Origin& origin, const sim::Plan& plan, FieldReader& reader,
                   ProgramsPlan& to) {
-  const bool has_backend = scenario.has_traces() || to.services;
-  MachineReader machines({to.groups, plan.nodes, 0, has_backend, {}, FirstIpOf(scenario.cluster())}, origin, reader);
+  using sim::programs::OwnServer;
+  MachineReader machines({to.groups, plan.nodes, 0, to.own_server, {}, FirstIpOf(scenario.cluster())}, origin, reader);
   for (int i = 0; i < scenario.cluster().programs_size(); ++i) {
     for (std::uint32_t k = 0; k < to.groups[static_cast<std::size_t>(i)].nodes; ++k)
       machines.Add(ProgramField(i), scenario.cluster().programs(i));
   }
-  if (has_backend) to.services ? machines.AddPlayed("backend") : machines.AddHost("backend");
+  if (to.own_server == OwnServer::kBackend) to.services ? machines.AddPlayed("backend") : machines.AddHost("backend");
+  if (to.own_server == OwnServer::kObjectStore) machines.AddObjectStore(to.buckets);
   for (std::uint32_t k = 0; !scenario.workload().urls().empty() && k < plan.workload.clients; ++k)
     machines.AddPlayed("c" + std::to_string(k));
   for (std::uint32_t k = 0; scenario.workload().has_client() && k < plan.workload.clients; ++k)
     machines.Add(kClientField, scenario.workload().client());
   if (scenario.workload().has_test()) machines.Add(kTestField, scenario.workload().test());
   std::move(machines).Finish(to);
-  to.revise = [cluster = scenario.cluster(), origin, groups = to.groups, members = plan.nodes, traces = has_backend](
+  to.revise = [cluster = scenario.cluster(), origin, groups = to.groups, members = plan.nodes, own = to.own_server](
                   std::uint32_t member, const std::vector<core::Parameter>& changes) {
-    return ReviseMember(cluster, origin, {groups, members, member, traces, {}, FirstIpOf(cluster)}, changes);
+    return ReviseMember(cluster, origin, {groups, members, member, own, {}, FirstIpOf(cluster)}, changes);
   };
 }
 

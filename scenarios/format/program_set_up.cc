@@ -39,8 +39,6 @@ void ReadSetUp(const Scenario& scenario, FieldReader& reader, sim::programs::Pro
     const std::string field = ProgramField(i);
     CheckOperations(field + ".operations", programs[i], reader);
     if (!HasSetUp(programs[i])) continue;
-    if (scenario.has_traces() && !to.services)
-      reader.Problem(field, "`traces` do not wait for a set-up or for `ready`");
     if (!ready.logged().empty() && !sim::IsPattern(ready.logged()))
       reader.Problem(field + ".ready.logged", sim::kWantPattern);
     core::Duration timeout = kDefaultReadyTimeout;
@@ -57,7 +55,7 @@ void ReadSetUp(const Scenario& scenario, FieldReader& reader, sim::programs::Pro
   to.ready_by_write = has_any && !to.attacks_first_start && !has_condition && has_clients;
 }
 
-void CheckReadyOfTest(const Scenario& scenario, FieldReader& reader) {
+void CheckReadyWithoutClients(const Scenario& scenario, FieldReader& reader) {
   const auto& programs = scenario.cluster().programs();
   const bool waits = std::ranges::any_of(programs, [](const Program& program) {
     return !program.ready().command().empty() || !program.ready().logged().empty() ||
@@ -66,7 +64,8 @@ void CheckReadyOfTest(const Scenario& scenario, FieldReader& reader) {
   for (int i = 0; i < programs.size() && !waits; ++i) {
     if (programs[i].has_ready())
       reader.Problem(ProgramField(i) + ".ready",
-                     "with a test, no client tries a write; want ready.command or ready.logged");
+                     std::string(scenario.workload().has_test() ? "with a test" : "with `traces`") +
+                         ", no client tries a write; want ready.command or ready.logged");
   }
 }
 

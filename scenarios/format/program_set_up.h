@@ -13,6 +13,6 @@ bool HasSetUp(const faultline::scenarios::Program& program);
 void ReadSetUp(const Scenario& scenario, FieldReader& reader, sim::programs::ProgramsPlan& to);
 
 // With a test, no client tries a write. So a block `ready` needs something else to wait for.
-void CheckReadyOfTest(const Scenario& scenario, FieldReader& reader);
+void CheckReadyWithoutClients(const Scenario& scenario, FieldReader& reader);
 
 }  // namespace scenarios

@@ -143,7 +143,7 @@ void ReadTracesOfPrograms(const Scenario& scenario, FieldReader& reader, sim::pr
   HostNames hosts = to.machines.front().hosts;
   // A program takes another course with another /etc/hosts, so an older seed file keeps its own.
   if (to.machines.front().kernel.names_programs()) AddProgramsAsHosts(to.groups, hosts);
-  ReadBackendAliases(scenario, reader, hosts, to);
+  if (to.own_server == sim::programs::OwnServer::kBackend) ReadBackendAliases(scenario, reader, hosts, to);
   for (sim::programs::MachinePlan& machine : to.machines) machine.hosts = hosts;
   if (!to.services) return;
   if (traces.has_generated() || traces.has_exporter() || !traces.source().empty() || !traces.speed().empty()) {

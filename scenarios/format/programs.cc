@@ -13,6 +13,7 @@
 #include "scenarios/format/program_facts.h"
 #include "scenarios/format/program_machines.h"
 #include "scenarios/format/program_set_up.h"
+#include "scenarios/format/program_storage.h"
 #include "scenarios/format/program_traces.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/program_variables.h"
@@ -126,8 +127,8 @@ void ReadKernel(const Scenario& scenario, std::uint32_t edition, FieldReader& re
   reader.Count("cluster.kernel.mapped_files", from.mapped_files(), kMostMappedFiles, kernel.mapped_files);
   kernel.first_ip = FirstIpOf(scenario.cluster());
   if (!from.addresses().empty() && from.addresses() != "loopback" &&
-      (from.addresses() != "private" || scenario.has_traces() || to.services))
-    reader.Problem("cluster.kernel.addresses", R"(want "loopback", or without `traces` "private")");
+      (from.addresses() != "private" || scenario.has_traces() || to.own_server != sim::programs::OwnServer::kNone))
+    reader.Problem("cluster.kernel.addresses", R"(want "loopback", or without `traces` and `object_store` "private")");
   kernel.members = static_cast<std::uint32_t>(to.operators.size());
   for (sim::programs::MachinePlan& machine : to.machines) machine.kernel = kernel;
 }
@@ -157,6 +158,7 @@ void ReadGroups(const faultline::scenarios::Cluster& cluster, FieldReader& reade
     reader.AtLeast(field + ".recovery_timeout", std::chrono::milliseconds(1), timeout);
     to.recovery_timeout = std::max(to.recovery_timeout, timeout);
     if (program.has_roles()) group.roles = ReadRoles(field + ".roles", program.roles(), reader);
+    if (program.has_query()) group.query = ReadQuery(field + ".query", program.query(), reader);
     members += group.nodes;
     to.groups.push_back(std::move(group));
   }
@@ -214,6 +216,7 @@ void ReadClients(const faultline::scenarios::Workload& from, FieldReader& reader
   if (client.nodes() != 0)
     reader.Problem(field + ".nodes", from.has_test() ? "a test runs once" : "set workload.clients instead");
   if (client.has_roles()) reader.Problem(field + ".roles", "a client has no roles");
+  if (client.has_query()) reader.Problem(field + ".query", "only the cluster's programs can be queried");
   if (!client.name().empty() || client.otlp_port() != 0 || !client.recovery_timeout().empty())
     reader.Problem(field, "a client has no `name`, `otlp_port` or `recovery_timeout`");
   if (HasSetUp(client) || !client.operations().empty())
@@ -243,8 +246,8 @@ void CheckFieldsOfMaelstrom(const Scenario& scenario, FieldReader& reader) {
   if (expect.max_messages_per_operation() != 0 && workload.empty())
     reader.Problem("expect.max_messages_per_operation", "needs workload.maelstrom");
   if (!expect.availability().empty() && HasPrograms(scenario) && workload.empty() &&
-      !scenario.workload().has_client() && scenario.workload().urls().empty())
-    reader.Problem("expect.availability", "needs workload.client, workload.urls or workload.maelstrom");
+      !scenario.workload().has_client() && scenario.workload().urls().empty() && !HasQueries(scenario))
+    reader.Problem("expect.availability", "needs workload.client, workload.urls, workload.maelstrom or a `query`");
   if (workload == "broadcast" || workload == "g-set" || workload == "set") return;
   constexpr const char* kWantSet = "needs the Maelstrom workload broadcast or g-set";
   if (!expect.max_median_spread().empty()) reader.Problem("expect.max_median_spread", kWantSet);
@@ -314,6 +317,7 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
   reject("cluster.protocol", scenario.cluster().protocol() == sim::programs::kProtocol);
   reject("cluster.threads", scenario.cluster().has_threads());
   reject("cluster.kernel", scenario.cluster().has_kernel());
+  reject("cluster.object_store", scenario.cluster().has_object_store());
   reject(kTestField, scenario.workload().has_test());
   reject("run.first_start", scenario.run().first_start());
   reject(kClientField, scenario.workload().has_client());
@@ -369,6 +373,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   plan->maelstrom = scenario.workload().maelstrom();
   plan->topology = scenario.workload().topology();
   if (!plan->maelstrom.empty()) ReadMaelstrom(scenario, reader);
+  ReadOwnServer(scenario, reader, to.plan, *plan);
   CheckSpellingOfTargets(to.plan, reader);
   for (sim::FaultPlan& fault : to.plan.faults) fault.targets = NodesOfTargets(fault.targets, *plan);
   plan->has_test = scenario.workload().has_test();
@@ -388,7 +393,8 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   const Trust trust = is_bounded ? AdmitPrograms(scenario, origin, reader, to.copied) : Trust::kRefused;
   if (trust == Trust::kRefused) return;
   ReadSetUp(scenario, reader, *plan);
-  if (plan->has_test && origin.kernel_edition == 0) CheckReadyOfTest(scenario, reader);  // a seed file stays valid
+  if ((plan->has_test && origin.kernel_edition == 0) || (scenario.has_traces() && !has_services))
+    CheckReadyWithoutClients(scenario, reader);  // a test's seed file stays valid
   ReadMachines(scenario, origin, to.plan, reader, *plan);
   ReadThreads(cluster, reader, *plan);
   ReadKernel(scenario, origin.kernel_edition, reader, *plan);

@@ -34,10 +34,12 @@ std::optional<std::uint32_t> ReadNodes(const std::string& path, const std::strin
 }  // namespace
 }  // namespace readers
 
-sim::ReadersPlan ReadReaders(const faultline::scenarios::Readers& from, FieldReader& reader) {
+sim::ReadersPlan ReadReaders(const faultline::scenarios::Readers& from, bool asks_programs, FieldReader& reader) {
   constexpr std::uint32_t kMostTraces = 100'000;
   constexpr std::chrono::milliseconds kShortest{1};
-  sim::ReadersPlan plan;
+  // A real backend takes thousands of times as long for a query as a simulated one.
+  constexpr sim::ReadersPlan kOfPrograms{.traces = 20, .first_pause = std::chrono::seconds(1)};
+  sim::ReadersPlan plan = asks_programs ? kOfPrograms : sim::ReadersPlan{};
   ReadPlainFields(reader, "traces.readers", from, {"traces", "promise", "crashes", "lost_nodes"}, plan);
   reader.Count("traces.readers.traces", from.traces(), kMostTraces, plan.traces);
   reader.AtLeast("traces.readers.first_pause", kShortest, plan.first_pause);

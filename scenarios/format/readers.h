@@ -7,6 +7,6 @@
 
 namespace scenarios {
 
-sim::ReadersPlan ReadReaders(const faultline::scenarios::Readers& from, FieldReader& reader);
+sim::ReadersPlan ReadReaders(const faultline::scenarios::Readers& from, bool asks_programs, FieldReader& reader);
 
 }  // namespace scenarios

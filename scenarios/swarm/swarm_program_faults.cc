@@ -49,7 +49,7 @@ struct ProgramChances {
   std::uint32_t nuisance_in_repeats = 30;
   // This is drawn for a run with handovers.
   std::uint32_t nuisance_in_handovers = 30;
-  // These are drawn for a run with traces.
+  // These are drawn for a run with faultline's backend or its object store.
   std::uint32_t backend_outages = 60;
   std::uint32_t crash_during_outage = 40;  // of a run with applications and such outages
   // These are drawn for a run of services. Kills and long outages excuse lost spans, so many runs have none.
@@ -144,6 +144,12 @@ constexpr std::array kBackendOutages{
     ProgramFault{"crash", 3, "", "backend"},
     ProgramFault{"pause", 1, "", "backend"},
     ProgramFault{"export_refusal", 1, "", "backend", "retry_after", "0s|1s"},
+};
+constexpr std::array kOutagesOfObjectStore{
+    ProgramFault{"crash", 2, "", "s3"},
+    ProgramFault{"partition", 2, "", "s3"},
+    ProgramFault{"packet_delay", 2, "", "s3", "by", "100ms..300ms|1s..3s"},
+    ProgramFault{"export_refusal", 2, "", "s3", "retry_after", "0s"},
 };
 constexpr ProgramFault kCrashInOutage{"crash", 1, "", "all", "keeps", kAnyKeeps};
 
@@ -336,7 +342,9 @@ void DrawBackendOutages(core::Chooser& chooser, core::Duration storm, Scenario& 
   Stream draw(chooser, "outages");
   if (!draw.Chance(kProgramChances.backend_outages)) return;
   ProgramStorm faults(chooser, storm, scenario, "faults of the backend");
-  faults.AddRecurring(1, kBackendOutages, {storm / 10, storm / 2}, {storm / 20, storm / 2});
+  const auto outages =
+      scenario.cluster().has_object_store() ? ProgramStorm::Kinds(kOutagesOfObjectStore) : kBackendOutages;
+  faults.AddRecurring(1, outages, {storm / 10, storm / 2}, {storm / 20, storm / 2});
   if (draw.Chance(kProgramChances.crash_during_outage)) {
     faults.AddRecurring(1, {&kCrashInOutage, 1}, {storm / 8, storm / 3}, {storm / 100, storm / 20});
     faults.AddRecurring(1, {&kCrashInRecovery, 1}, {storm / 8, storm / 4}, {storm / 2000, storm / 20});

@@ -9,6 +9,7 @@
 
 #include "scenarios/format/program_facts.h"
 #include "scenarios/format/program_set_up.h"
+#include "scenarios/format/program_storage.h"
 #include "scenarios/format/program_traces.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/swarm/swarm_fault_parts.h"
@@ -255,7 +256,8 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
     pattern.draw_faults(chooser, storm, scenario);
     DrawOperations(chooser, storm, pattern.draw_faults == DrawRepeats, scenario);
   }
-  if (scenario.has_traces() && !HasServices(scenario)) DrawBackendOutages(chooser, storm, scenario);
+  if (cluster.has_object_store() || (scenario.has_traces() && !HasServices(scenario) && !HasQueries(scenario)))
+    DrawBackendOutages(chooser, storm, scenario);
   if (scenario.has_traces() || HasServices(scenario)) DrawSkew(Stream(chooser, "skew"), scenario);
   scenario.clear_swarm();
   return scenario;

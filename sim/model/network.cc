@@ -176,7 +176,8 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       longest_short_wait_(LongestShortWait(plan)) {
   if (plan.programs) {
     resets_.resize(nodes);
-    if (plan.programs->machines.size() > members) first_client_ = programs::FirstClientOf(plan);
+    if (const std::uint32_t first = programs::FirstClientOf(plan); plan.programs->machines.size() > first)
+      first_client_ = first;
   }
   for (const LinkPlan& link : plans_) {
     if (link.fifo) last_arrival_.resize(std::size_t{endpoints_} * endpoints_);

@@ -1,7 +1,7 @@
 // ProgramsPlan: the programs of a scenario, with every placeholder replaced.
 //
-// Nodes are numbered in this order: the members, then one node for each client program. With `traces`, the backend
-// follows the members, and the applications or clients follow it.
+// Nodes are numbered in this order: the members, then faultline's own server if the run has one, and then the
+// applications or one node for each client program.
 #pragma once
 
 #include <cstdint>
@@ -27,6 +27,16 @@ struct RolePatterns {
   std::vector<std::string> leader{}, follower{}, candidate{};
 };
 
+// The HTTP API at which a program returns the traces that it stores.
+struct QueryPlan {
+  enum class Api : std::uint8_t { kTempo, kTempo2, kJaeger, kJaeger3 };
+  Api api{};
+  std::uint32_t port = 0;
+  std::string path{};  // the trace's id follows it
+
+  [[nodiscard]] bool is_jaeger() const { return api == Api::kJaeger || api == Api::kJaeger3; }
+};
+
 // Consecutive members that run the same program.
 struct GroupPlan {
   std::string name;
@@ -34,7 +44,13 @@ struct GroupPlan {
   std::uint32_t nodes = 0;
   std::uint32_t otlp_port = 0;  // 0: applications do not export to it
   RolePatterns roles{};
+  std::optional<QueryPlan> query{};
 };
+
+// The server that faultline plays. Programs that forward spans have its backend, and others may have its object store.
+enum class OwnServer : std::uint8_t { kNone, kBackend, kObjectStore };
+inline constexpr std::string_view kObjectStoreName = "s3";  // as a host, and as the target of a fault
+inline constexpr std::uint16_t kObjectStorePort = 9000;
 
 enum class Consistency : std::uint8_t { kLinearizable, kSequential, kNone };
 
@@ -116,6 +132,8 @@ struct ProgramsPlan {
   std::vector<std::string> root_paths{};       // the real folders and archives of the roots that its nodes may have
   bool is_control = false;                     // another run asks how this one goes, so it asks no further one
   std::shared_ptr<const FactsPlan> facts{};    // null: no program announces any
+  OwnServer own_server = OwnServer::kNone;
+  std::vector<std::string> buckets{};  // of the object store, at first
 };
 
 // As MachineStep::watch_until: the healed cluster has served nobody for the time that `progress` gives it.
@@ -133,7 +151,17 @@ inline void ListStalls(const std::shared_ptr<const StallList>& list, Plan& plan)
 }
 
 inline bool HasServices(const Plan& plan) { return plan.programs && plan.programs->services; }
-inline std::uint32_t FirstClientOf(const Plan& plan) { return plan.nodes + (HasServices(plan) ? 1 : 0); }
+inline bool HasObjectStore(const Plan& plan) {
+  return plan.programs && plan.programs->own_server == OwnServer::kObjectStore;
+}
+// The programs are the backend of the applications' spans.
+inline bool StoresTraces(const Plan& plan) { return plan.programs && plan.readers; }
+inline std::uint32_t FirstClientOf(const Plan& plan) {
+  return plan.nodes + (HasServices(plan) || HasObjectStore(plan) ? 1 : 0);
+}
+inline std::uint32_t FirstApplicationOf(const Plan& plan) {
+  return plan.nodes + (plan.programs && plan.programs->own_server != OwnServer::kNone ? 1 : 0);
+}
 
 // Between the times of a plan, which count from the storm's beginning, and those of its run.
 inline void Shift(FaultWindow& window, core::Duration by) {

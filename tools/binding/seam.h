@@ -55,7 +55,6 @@ struct Overrides {
   bool has_handlers = true;           // a debugger can stop in them; false: the nodes have logs instead
   std::string_view fuzzed_variant{};  // `fuzz` takes this variant of a built-in scenario
   std::string_view trigger_noun = "fact or message";
-  bool adds_backend = false;  // with traces: a node between those of the cluster and the applications
 
   // The fields of a scenario that would have no effect, or a misleading one. This replaces the check of orders.
   std::vector<RefusedField> (*refuse)(const sim::Plan&, bool has_traces, const std::string& prefix) = nullptr;

@@ -97,7 +97,8 @@ absl::Status ReadSubject(const SweepOptions& options, sizing::Subject& subject) 
   const auto read = NamesConfigurations(options) ? ReadConfigurations : ReadScenarioWithTiers;
   if (absl::Status status = read(options, subject); !status.ok()) return status;
   const std::string name = scenarios::Printable(subject.scenario.plan.name);
-  if (subject.scenario.plan.tiers.empty()) return absl::InvalidArgumentError(name + " names no tiers of collectors");
+  if (subject.scenario.plan.tiers.empty() || subject.scenario.plan.programs)
+    return absl::InvalidArgumentError(name + " names no tiers of collectors");
   if (!subject.scenario.traces->source.empty())
     return absl::InvalidArgumentError(name + " replays a recording, but answers need load of any length: add --rate");
   const absl::StatusOr<Experiment> experiment = Prepare(subject.scenario, "");

@@ -62,7 +62,7 @@ std::vector<collector::Home> HomesOf(const sim::Plan& plan) {
   std::vector<collector::Home> homes;
   const auto regions = static_cast<std::uint32_t>(plan.regions.size());
   for (std::uint32_t region = 0, member = 0; region < regions; member += plan.regions[region++].nodes) {
-    if (plan.tiers.empty()) {
+    if (plan.tiers.empty() || plan.programs) {
       homes.push_back({member, plan.regions[region].nodes});
     } else {
       const sim::TierPlan& tier = plan.tiers.front();

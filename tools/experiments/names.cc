@@ -18,6 +18,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/tracing/otlp.h"
 #include "scenarios/format/text.h"
+#include "sim/programs/plan.h"
 #include "tools/binding/observer.h"
 #include "tools/programs/services/circumstances.h"
 
@@ -44,8 +45,7 @@ std::string ServiceOfResource(const faultline::otlp::Resource& resource) {
 }
 
 std::uint32_t FirstApplicationOf(const Experiment& experiment) {
-  return experiment.scenario.plan.nodes + experiment.traffic->tiers.nodes +
-         (experiment.protocol->ways.adds_backend ? 1 : 0);
+  return sim::programs::FirstApplicationOf(experiment.scenario.plan) + experiment.traffic->tiers.nodes;
 }
 
 // 5 for the word "n5" and the label 'n'.
@@ -131,7 +131,9 @@ std::vector<std::string> NodeNamesOf(const Experiment& experiment) {
     }
   } else {
     names.resize(experiment.scenario.plan.nodes);
-    if (names.size() < FirstApplicationOf(experiment)) add("backend");
+    if (names.size() < FirstApplicationOf(experiment))
+      add(std::string(sim::programs::HasObjectStore(experiment.scenario.plan) ? sim::programs::kObjectStoreName
+                                                                              : "backend"));
   }
   for (std::string& service : ServiceNamesOf(experiment)) {
     if (!service.empty()) add(std::move(service));

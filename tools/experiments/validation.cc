@@ -263,7 +263,7 @@ void CheckWorkload(NameCheck& check, const std::string& path, const Protocol& pr
 
 void CheckReaders(NameCheck& check, const std::string& prefix, const Protocol& protocol,
                   const scenarios::LoadedScenario& scenario) {
-  if (!scenario.traces || !scenario.plan.readers) return;
+  if (!scenario.traces || !scenario.plan.readers || scenario.plan.programs) return;
   const auto& topology = scenario.traces->topology;
   if (!protocol.answers_queries) {
     check.Add(prefix + "traces.readers",
@@ -400,10 +400,10 @@ absl::Status CheckVictims(const Experiment& experiment) {
   const sim::Plan& plan = experiment.scenario.plan;
   if (!experiment.traffic || !plan.windows) return absl::OkStatus();
   const std::uint32_t applications = collector::Assign(*experiment.traffic).applications();
-  const std::uint32_t between = plan.programs ? 1 : experiment.traffic->tiers.nodes;  // the backend, or the tiers
+  const std::uint32_t first = sim::programs::FirstApplicationOf(plan) + experiment.traffic->tiers.nodes;
   for (std::size_t i = 0; i < plan.windows->size(); ++i) {
     for (const core::NodeId node : (*plan.windows)[i].nodes) {
-      if (core::Number(node) < plan.nodes + between + applications) continue;
+      if (core::Number(node) < first + applications) continue;
       return absl::InvalidArgumentError(experiment.scenario.where.Error(
           absl::StrCat("windows[", i, "].nodes"),
           absl::StrCat("no node ", core::Text(node), " in a cluster of ", plan.nodes, " with ", applications,

@@ -147,6 +147,10 @@ class Explainer {
     absl::StatusOr<sim::Report> first =
         drawn_.traffic ? story::FindSubject(rehearse, question_, subjects) : rehearse(nullptr);
     if (!first.ok() || !CheckViolated(*first).ok()) return first;
+    if (follows_span_ && !(subjects.found && (!first->violation || first->violation->details.span))) {
+      tell_ = experiment_.protocol->ways.tell;
+      return Record(how_.max_events, FieldsFrom(UINT64_MAX), nullptr);
+    }
     told_.first_trace = subjects.example;
     if (first->violation && question_.empty()) FindCauseEvent(*first->violation);
     const std::uint64_t last = LastEventOf(*first);
@@ -388,7 +392,10 @@ class Explainer {
   const Question& question_ = how_.question;
   // Questions about programs are answered like those about protocols, unless only the wire knows their spans.
   const bool asks_wire_ = question_.is_about_spans() && sim::programs::HasServices(experiment_.scenario.plan);
-  const decltype(Overrides::tell) tell_ = question_.empty() || asks_wire_ ? experiment_.protocol->ways.tell : nullptr;
+  // So is a run of programs that store traces, unless its violation is about something other than a span.
+  const bool follows_span_ = question_.empty() && sim::programs::StoresTraces(experiment_.scenario.plan);
+  decltype(Overrides::tell) tell_ =
+      (question_.empty() && !follows_span_) || asks_wire_ ? experiment_.protocol->ways.tell : nullptr;
   std::optional<sim::programs::TraceSubject> asked_;
   Experiment drawn_;  // by a swarm
   RecordedHistory recorded_;

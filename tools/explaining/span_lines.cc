@@ -18,6 +18,7 @@
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/tracing/span.h"
+#include "sim/programs/plan.h"
 #include "tools/binding/observer.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/collector_steps.h"
@@ -51,7 +52,8 @@ class SpanFollower {
         labels_(experiment, subject.trace),
         names_(NodeNamesOf(experiment)),
         members_(experiment.scenario.plan.nodes),
-        is_store_hidden_(HidesStore(*experiment.protocol)) {}
+        is_of_programs_(sim::programs::StoresTraces(experiment.scenario.plan)),
+        is_store_hidden_(is_of_programs_ || HidesStore(*experiment.protocol)) {}
 
   template <class F>
   void On(core::NodeId node, const F& f, core::TrueTime now) {
@@ -227,7 +229,7 @@ class SpanFollower {
     // The nodes of a backend also pass a span around to answer each query.
     const bool is_new = span.receivers.insert(node_).second;
     if (is_store_hidden_ && node_ < members_ && (!is_new || span.answers.is_asked_for)) return;
-    if (is_store_hidden_) span.answers.holders.insert(node_);
+    if (is_store_hidden_ && !is_of_programs_) span.answers.holders.insert(node_);
     Tell(span, "receives").line.kind = Kind::kMessage;
   }
   void Note(const facts::SpanAcknowledged& /*f*/, Span& span) {
@@ -559,6 +561,7 @@ class SpanFollower {
   const SpanLabels labels_;
   const std::vector<std::string> names_;
   const std::uint32_t members_;
+  const bool is_of_programs_;  // their writes are unknown
   const bool is_store_hidden_;
   std::map<core::Fingerprint, Span> spans_;
   std::map<std::uint64_t, Waterfall::Span> rows_;  // these three by id

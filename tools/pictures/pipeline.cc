@@ -5,6 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
+#include "sim/programs/plan.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/fact_phrases.h"
 #include "tools/pictures/pipeline_recorder.h"
@@ -34,10 +35,13 @@ void AddNodesOfPipeline(const Experiment& experiment, const std::vector<std::siz
     picture.nodes.push_back({NameOfNode(names, node), node < stages.size() ? stages[node] : 0});
 }
 
-// The members are the backend, or they are programs that forward to a backend of one node.
+// The members are the backend, with its object store, or they are programs that forward to a backend of one node.
 void LayOutWithoutTiers(const Experiment& experiment, PipelinePicture& picture) {
   std::vector<std::size_t> stages(experiment.scenario.plan.nodes, 1);
-  if (experiment.protocol->ways.adds_backend) {
+  const sim::Plan& plan = experiment.scenario.plan;
+  if (sim::programs::HasObjectStore(plan)) {
+    stages.push_back(1);
+  } else if (plan.programs && !sim::programs::StoresTraces(plan)) {
     picture.stages.push_back({"programs"});
     picture.destinations.front().path.push_back(1);
     stages.push_back(2);

@@ -43,6 +43,8 @@ class Host : public sim::programs::Hardware {
   [[nodiscard]] virtual const core::NodeContext& context() const = 0;
   [[nodiscard]] virtual core::TrueTime now() const = 0;
   [[nodiscard]] virtual wire::Place Here() const = 0;
+  // The time on the node's monotonic clock at which the load began, after the cluster was ready.
+  [[nodiscard]] virtual core::Duration LoadBegan() const = 0;
   // The process is up and not paused.
   [[nodiscard]] virtual bool runs() const = 0;
 

@@ -19,7 +19,7 @@ namespace {
 
 std::unique_ptr<Workload> MakeLoad(Setup& setup) {
   if (sim::programs::IsLoneTest(setup.plan)) return MakeLoneTestWorkload(setup);
-  if (setup.job.traffic) return MakePipelineWorkload(setup);
+  if (setup.job.traffic) return setup.plan.readers ? MakeStorageWorkload(setup) : MakePipelineWorkload(setup);
   if (!setup.plan.programs->maelstrom.empty()) return MakeMaelstromWorkload(setup);
   if (setup.plan.programs->has_test) return MakeTestWorkload(setup);
   if (!setup.plan.workload.model.empty()) return MakeModelClientsWorkload(setup);
@@ -76,7 +76,8 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     if (fact_rules_) fact_rules_->OnEngineFact(node, fact);
   }
   // The facts of failures have only a sentence, so their details come from the cluster.
-  void OnFact(core::NodeId node, const Fact& fact) {
+  void OnFact(core::NodeId announcer, const Fact& fact) {
+    const core::NodeId node = cluster_.workload.ActorOf(announcer, fact);
     if (!IsFailure(fact) || cluster_.failures.empty()) {
       Recording::OnFact(node, fact);
       if (fact_rules_) fact_rules_->OnFact(node, fact);
@@ -110,6 +111,10 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     if (!cluster_.disabled.empty()) Excuse(progress, cluster_.disabled);
     if (cluster_.disabled.empty() && !cluster_.damaged.empty())
       Excuse(invariants::NamesWithAny(invariants::kOfService), cluster_.damaged);
+    const std::optional<sim::ReadersPlan>& readers = cluster_.setup.plan.readers;
+    if (readers && cluster_.damaged_nodes.size() > readers->most_lost_nodes.value_or(0))
+      Excuse(invariants::NamesWithAny(invariants::kOfHealedCore),
+             cluster_.damaged + ", beyond traces.readers.lost_nodes");
     const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
     for (const auto& computer : cluster_.computers) computer->EndRun(tell);
     cluster_.workload.AtEnd(tell);

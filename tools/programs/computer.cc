@@ -12,6 +12,7 @@
 #include "sim/programs/capture.h"
 #include "sim/programs/report.h"
 #include "tools/programs/facts/fact_rules.h"
+#include "tools/programs/s3/server.h"
 
 namespace tools::programs {
 namespace {
@@ -71,7 +72,7 @@ void Computer::BeginStep() {
   if (!behaviour_) {
     if (cluster_.capture != nullptr && cluster_.capture->log) console_.BeginLongCopy();
     clock_offset_ = DrawClockOffset(*this);
-    behaviour_ = cluster_.workload.MakeBehaviour(*this);
+    behaviour_ = is_object_store() ? s3::MakeServer(*this, cluster_.setup) : cluster_.workload.MakeBehaviour(*this);
     PlanSetUp();
   }
   sim::programs::Machine* const machine = behaviour_->machine();
@@ -263,6 +264,7 @@ void Computer::NoteLoss(std::string_view cause) {
     return NoteDamage(cause);
   damage_ = cause;
   cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";
+  cluster_.damaged_nodes.insert(node_);
   cluster_.setup.evidence.Excuse(node_);
   SuspendFacts();
 }
@@ -270,6 +272,7 @@ void Computer::NoteLoss(std::string_view cause) {
 void Computer::NoteDamage(std::string_view cause) {
   damage_ = cause;
   cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";
+  cluster_.damaged_nodes.insert(node_);
   Announce(facts::DiskBetrayed{std::string(cause)});
   SuspendFacts();
 }
@@ -302,12 +305,17 @@ bool Computer::is_client() const {
   return node_ >= FirstClientOf(plan) && node_ < plan.programs->machines.size();
 }
 
+bool Computer::is_object_store() const {
+  return node_ == cluster_.setup.plan.nodes && sim::programs::HasObjectStore(cluster_.setup.plan);
+}
+
 std::string Computer::StopSignal() const {
   const sim::programs::Machine* const machine = behaviour_->machine();
   return sim::programs::NameOfSignal(machine == nullptr ? sim::programs::kTerminationSignal : machine->stop_signal());
 }
 
 std::string Computer::Name() const {
+  if (is_object_store()) return std::string(sim::programs::kObjectStoreName);
   return is_client() ? absl::StrCat("c", node_ - FirstClientOf(cluster_.setup.plan)) : absl::StrCat("n", node_);
 }
 

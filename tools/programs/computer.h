@@ -11,6 +11,7 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -132,6 +133,7 @@ class Computer final : public Host {
   void NoteDamage(std::string_view cause);
   [[nodiscard]] std::uint64_t Effects() const;
   [[nodiscard]] bool is_client() const;
+  [[nodiscard]] bool is_object_store() const;
   [[nodiscard]] std::string StopSignal() const;
   [[nodiscard]] std::string Name() const;
   [[nodiscard]] std::string ProgramName() const;
@@ -155,6 +157,7 @@ class Computer final : public Host {
   bool StopForOperation();
   void Revise(const std::vector<core::Parameter>& changes);
   void BeginStorm();
+  [[nodiscard]] core::Duration LoadBegan() const override { return load_began_; }
   // Ends the run if it has waited too long.
   void CheckReadyTimeout(absl::FunctionRef<std::string()> why) const;
   void TaskEnded(sim::programs::Exit exit) override { task_.Ended(exit); }
@@ -257,6 +260,7 @@ class Computer final : public Host {
 
   core::Duration clock_offset_{};
   core::LocalTime powered_at_{};
+  core::Duration load_began_{};
   std::array<std::uint64_t, sim::programs::kTopics> draws_{};  // by topic
   sim::Disk disk_;                                             // decides the fate of syncs; each is one record
   sim::DiskCounts losses_;
@@ -291,6 +295,7 @@ struct Cluster {
   bool served = false;     // some request or export has succeeded
   std::string disabled{};  // says which node still failed after the storm, because of an injected fault
   std::string damaged{};   // says which node has lost synced data, after which a server may refuse to serve
+  std::set<std::uint32_t> damaged_nodes{};
   sim::AssertionCounts assertions{};
   // The members that have had their `setup`, their `bootstrap` or `join`, and that are ready.
   std::uint32_t installed = 0, joined = 0, ready = 0;

@@ -40,6 +40,7 @@ void Computer::OnRead(const sim::programs::StreamEnd& end, std::string_view byte
       cluster_.setup.promises().NoteRead(core::NodeId{group.first + i}, now());
   }
   if (cluster_.setup.wire) cluster_.setup.wire->OnRead(Here(), end, bytes);
+  cluster_.workload.OnRead(*this, end, bytes);
 }
 
 void Computer::OnClosed(const sim::programs::StreamEnd& end) {

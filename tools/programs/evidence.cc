@@ -122,8 +122,11 @@ facts::SuccessesCounted EvidenceLog::Successes(sim::Ratio required) const {
     counted.ended += operation.all.tried;
   }
   for (const auto& [client, caller] : callers_) counted.ended -= caller.sequence ? 1 : 0;
-  // Successful reads must not hide that writes fail, nor the other way round.
-  for (const std::string_view name : {std::string_view(kReadOperation), std::string_view(kWriteOperation)}) {
+  // The successes of one kind must not hide the failures of another.
+  for (const auto& [operation, plural] :
+       {std::pair(kReadOperation, "reads"), std::pair(kWriteOperation, "writes"),
+        std::pair(kExportOperation, "exports"), std::pair(kQueryOperation, "queries")}) {
+    const std::string_view name = operation;
     const auto kind = operations_.find(std::string(name));
     if (kind == operations_.end()) continue;
     const auto is_open = [name](const auto& entry) {
@@ -134,7 +137,7 @@ facts::SuccessesCounted EvidenceLog::Successes(sim::Ratio required) const {
     if (kind->second.all.shown * counted.ended >= counted.succeeded * ended) continue;
     counted.succeeded = kind->second.all.shown;
     counted.ended = ended;
-    counted.operations = name == kReadOperation ? "reads" : "writes";
+    counted.operations = plural;
   }
   return counted;
 }

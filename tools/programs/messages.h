@@ -8,12 +8,14 @@
 
 #include "protocols/collector/messages.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/answer_facts.h"
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/facts/maelstrom_facts.h"
 #include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/pipeline_facts.h"
 #include "protocols/core/facts/program_facts.h"
+#include "protocols/core/facts/query_facts.h"
 #include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
@@ -93,6 +95,8 @@ using ObservedFact =
                  facts::RestartSucceeded, facts::RestartFailed, facts::AssertionHeld, facts::AssertionFailed,
                  facts::CallEnded, facts::MessagesCounted, facts::SpreadMeasured, facts::SuccessesCounted>;
 
-using Fact = core::JoinVariants<ObservedFact, AnnouncedFact>;
+using ReaderFact = core::JoinVariants<facts::OfReaders, std::variant<facts::AnswerFlawed>>;
+
+using Fact = core::JoinVariants<ObservedFact, AnnouncedFact, ReaderFact>;
 
 }  // namespace tools::programs

@@ -28,12 +28,23 @@ void Computer::PlanSetUp() {
   const auto add = [this](Work::Step step) { work_.steps.push_back(std::move(step)); };
   // A test relies on the set-up, so it waits even if the faults do not.
   const bool only_test_waits = plan.attacks_first_start && plan.has_test && !HasEarlierRules(cluster_.setup.plan);
+  const bool is_application =
+      cluster_.setup.job.traffic && node_ >= sim::programs::FirstApplicationOf(cluster_.setup.plan);
   if (node_ == client && only_test_waits) {
     work_.holds = true;
     add([this, members] { return cluster_.ready == members && (StartProcess(), true); });
   } else if (node_ == client && plan.has_test && plan.awaits_ready) {
     work_.holds = true;
     add([this] { return !step_->engine.awaits_storm() && (StartProcess(), true); });
+  } else if (is_application && plan.awaits_ready) {
+    work_.holds = true;
+    // The load of an application that is down by then does not wait for it.
+    add([this] {
+      if (step_->engine.awaits_storm()) return false;
+      const core::Duration late = now().time_since_epoch() - cluster_.storm_began - kOperatorPolls;
+      load_began_ = clock_.Local(now()).time_since_epoch() - std::max(late, core::Duration{});
+      return StartProcess(), true;
+    });
   } else if (node_ == client && plan.ready_by_write) {
     add([this, members] { return cluster_.ready == members; });
     add([this] {

@@ -101,17 +101,24 @@ void RefuseField(const std::string& path, const std::string& what, const char* w
 template <class Fault>
 void RefuseFaults(const std::string& list, const std::vector<Fault>& faults, const sim::Plan& plan, bool has_traces,
                   std::vector<RefusedField>& refused) {
+  const bool has_store = sim::programs::HasObjectStore(plan);
   for (std::size_t i = 0; i < faults.size(); ++i) {
     const std::string path = absl::StrCat(list, "[", i, "]");
-    if (const std::string why = WhyKindIsRefused(faults[i].kind, has_traces); !why.empty())
+    const bool refuses_requests = faults[i].kind == "export_refusal";
+    if (const std::string why = WhyKindIsRefused(faults[i].kind, has_traces || (refuses_requests && has_store));
+        !why.empty())
       RefuseField(path + ".kind", faults[i].kind, why.c_str(), refused);
+    if (refuses_requests && plan.readers && !has_store)
+      RefuseField(path + ".kind", faults[i].kind, "they give their own answers, and have no object store", refused);
     if (const std::string why = WhyNameIsUnknown(faults[i].kind, faults[i].params, plan); !why.empty())
       refused.push_back({path + ".params", why});
     if (faults[i].when)
       RefuseField(path + ".when", "this trigger", WhyTriggerIsRefused(*faults[i].when, plan), refused);
     for (const std::string& target : faults[i].targets) {
       RefuseField(path + ".targets", target, WhyTargetIsRefused(target, plan, has_traces), refused);
-      if (faults[i].kind == "export_refusal" && target != "backend")
+      if (refuses_requests && has_store && target != "tier:s3")
+        RefuseField(path + ".targets", faults[i].kind, "they give their own answers; use the target s3", refused);
+      if (refuses_requests && !has_store && !plan.readers && target != "backend")
         RefuseField(path + ".targets", faults[i].kind, "they give their own answers; use the target backend", refused);
     }
   }

@@ -64,10 +64,14 @@ class Workload {
  public:
   virtual ~Workload() = default;
 
-  // Called once for each node, in order.
+  // Called once for each node but the object store, in order.
   virtual std::unique_ptr<Behaviour> MakeBehaviour(Host& host) = 0;
   // May change a client's next request, which is a read or a write by the scenario's mix.
   virtual void Complete(Request& /*request*/, const sim::RequestDraw& /*draw*/) {}
+  // A process has read these bytes from a connection.
+  virtual void OnRead(Host& /*host*/, const sim::programs::StreamEnd& /*end*/, std::string_view /*bytes*/) {}
+  // The node to which the invariants ascribe a fact. An application may announce what it has seen a program do.
+  virtual core::NodeId ActorOf(core::NodeId announcer, const Fact& /*fact*/) { return announcer; }
   // After each step. A run whose clients are served lasts at least until then.
   virtual core::TrueTime WatchUntil(const sim::MachineStep& /*step*/) { return {}; }
   // The run has reached its end, and the invariants are about to judge it.
@@ -98,6 +102,7 @@ absl::StatusOr<sim::Report> RunCalmly(Setup& setup, std::uint64_t seed);
 std::unique_ptr<Workload> MakeClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeModelClientsWorkload(Setup& setup);
 std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup);
+std::unique_ptr<Workload> MakeStorageWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeMaelstromWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeTestWorkload(Setup& setup);
 std::unique_ptr<Workload> MakeLoneTestWorkload(Setup& setup);

@@ -22,7 +22,6 @@ Protocol EntryOfPrograms() {
   entry.ways = {.has_handlers = false,
                 .fuzzed_variant = "random",  // the faults of a built-in server are a fixed tour for `run`
                 .trigger_noun = "action",
-                .adds_backend = true,
                 .refuse = programs::RefusedFields,
                 .why_different = WhyProgramsDiffer,
                 .tell = story::Tell,

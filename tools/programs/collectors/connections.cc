@@ -138,12 +138,13 @@ std::vector<bool> Connections::TakersOfOtlp() const {
 
 Connections Connect(sim::Plan& plan) {
   const auto programs = std::make_shared<ProgramsPlan>(*plan.programs);
+  const bool has_backend = programs->own_server == sim::programs::OwnServer::kBackend;
   Connections connections{{}, {}, programs->backend_ports, {}};
   for (const GroupPlan& group : programs->groups) {
     const auto outline = OutlineOfProgram(group.name, programs->machines[group.first]);
     connections.collectors.insert(connections.collectors.end(), group.nodes, outline);
     if (outline) connections.wait += outline->wait;
-    if (outline && programs->machines.front().kernel.names_programs())
+    if (outline && has_backend && programs->machines.front().kernel.names_programs())
       NameBackend(group, plan.nodes, *programs, connections);
   }
   std::set<std::uint16_t> ports(connections.backend_ports.begin(), connections.backend_ports.end());
@@ -152,7 +153,7 @@ Connections Connect(sim::Plan& plan) {
   connections.receivers = ReceiversOf(*programs, connections);
   if (programs->services) SetEndpoints(connections, *programs);
   plan.programs = programs;
-  AddBackendTier(plan);
+  if (has_backend) AddBackendTier(plan);
   return connections;
 }
 

@@ -23,8 +23,8 @@ struct Connections {
   [[nodiscard]] std::vector<bool> TakersOfOtlp() const;
 };
 
-// Adds the backend to the plan. It gets each host name that a Collector exports to, and that no node has.
-// Services get OTEL_EXPORTER_OTLP_ENDPOINT.
+// Adds faultline's backend to the plan, unless the programs store the spans. It gets each host name that a Collector
+// exports to, and that no node has. Services get OTEL_EXPORTER_OTLP_ENDPOINT.
 Connections Connect(sim::Plan& plan);
 
 // The error that the members have logged most often, as a note. Nothing: they have logged none.

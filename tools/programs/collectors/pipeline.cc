@@ -8,14 +8,15 @@
 #include "invariants/pipeline_view.h"
 #include "invariants/span_ledger.h"
 #include "sim/model/physics.h"
-#include "tools/binding/bound.h"
 #include "tools/programs/collectors/connections.h"
+#include "tools/programs/collectors/pipeline_application.h"
 #include "tools/programs/own_faults.h"
 #include "tools/programs/program.h"
 #include "tools/programs/services/sampling.h"
 #include "tools/programs/services/span_audit.h"
 #include "tools/programs/wire/otlp_http.h"
 #include "tools/programs/workload.h"
+#include "tools/tallies/span_tally.h"
 #include "tools/tallies/span_timer.h"
 
 namespace tools::programs {
@@ -75,48 +76,29 @@ using PipelineObserver =
                                     facts::SpanAcknowledged, facts::ChildStarted, facts::Crashed,
                                     facts::ExportAcknowledged, facts::SpanRefused>;
 
-void AddApplications(std::uint32_t applications, sim::Plan& plan) {
-  auto programs = std::make_shared<sim::programs::ProgramsPlan>(*plan.programs);
-  for (sim::programs::MachinePlan& machine : programs->machines) {
-    for (std::uint32_t i = 0; i < applications; ++i) machine.hosts.push_back({"application" + std::to_string(i)});
-  }
-  plan.programs = std::move(programs);
-}
-
-void SetTimes(const collector::Traffic& traffic, sim::Plan& plan) {
-  plan.storm = std::max(plan.storm, collector::ReplayLength(traffic));
-  plan.ask_again = collector::AskAgain(traffic.exporter);
-  plan.exports = internal::ExportTimesOf(traffic);
-  // A span may pass through every program, and wait for a retry in each.
-  plan.exports.pipeline +=
-      std::ssize(plan.programs->groups) * std::max(plan.programs->recovery_timeout, kLongestCollectorBackOff);
-}
-
 class PipelineWorkload final : public Workload {
  public:
   explicit PipelineWorkload(Setup& setup)
       : setup_(setup), plan_(setup.plan), connections_(Connect(plan_)), circumstances_{plan_, connections_} {
-    const collector::Traffic& traffic = *setup.job.traffic;
-    Configure(traffic);
+    AddApplications(connections_, plan_.programs->groups.front(), setup, pipeline_);
+    pipeline_.backend_ports = connections_.backend_ports;
+    pipeline_.programs.nodes = plan_.nodes;
+    if (plan_.max_dropped) pipeline_.programs.losses_allowed = plan_.max_dropped->parts_per_billion;
+    // A pipeline that edits spans on purpose must still be judged for losses, at the end of the run.
+    plan_.keep_going |= std::ranges::count(plan_.known_gaps, "span-integrity", &sim::KnownGap::monitor) > 0;
     tally_.timer.emplace(plan_, SpanTimer::Backend{.first = plan_.nodes, .nodes = 1},
                          setup.job.extras.service_observer);
-    pipeline_.evidence = &setup.evidence;
-    pipeline_.calls_roll = AllMembersHeal(plan_);
-    setup.nodes = pipeline_.nodes;
     setup.wire = std::make_unique<wire::Recorder>(setup.nodes, connections_.TakersOfOtlp());
     pipeline_.has_short_details = !plan_.programs->machines.front().kernel.is_fifth_or_later();
     pipeline_.wire = setup.wire.get();
-    setup.Announces<facts::SpanEmitted, facts::SpanDropped, facts::SpanConfirmed, facts::ExporterLevel,
-                    facts::SpanStored, facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied,
-                    facts::BehindPrograms, facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered>();
-    if (traffic.generated.services > 1) setup.Announces<facts::ChildStarted>();
     setup.observers.push_back(&observer_);
     if (setup.job.span_observer != nullptr) setup.observers.push_back(setup.job.span_observer);
   }
 
   std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
     if (host.node() < plan_.nodes) return std::make_unique<Program>(host, plan_.programs->machines[host.node()]);
-    return host.node() == plan_.nodes ? MakeBackend(host, pipeline_) : MakeApplication(host, pipeline_);
+    if (host.node() == plan_.nodes) return MakeBackend(host, pipeline_);
+    return std::make_unique<HttpApplication>(host, pipeline_);
   }
 
   core::TrueTime WatchUntil(const sim::MachineStep& step) override {
@@ -192,26 +174,6 @@ class PipelineWorkload final : public Workload {
       services::DecideByControl(setup_.wire->log(), control->programs->traces->log, missing);
   }
 
-  void Configure(const collector::Traffic& traffic) {
-    pipeline_.receivers = connections_.receivers;
-    for (std::uint32_t node = 0; connections_.receivers.empty() && node < plan_.programs->groups.front().nodes; ++node)
-      pipeline_.receivers.push_back({node, otlp::kHttpPort});
-    pipeline_.backend_ports = connections_.backend_ports;
-    pipeline_.traffic = std::make_unique<collector::Traffic>(traffic);
-    pipeline_.traffic->tiers = {nullptr, plan_.nodes + 1, static_cast<std::uint32_t>(pipeline_.receivers.size())};
-    pipeline_.assignment = std::make_unique<collector::Assignment>(collector::Assign(traffic));
-    pipeline_.nodes = plan_.nodes + 1 + pipeline_.assignment->applications();
-    pipeline_.programs.nodes = plan_.nodes;
-    if (plan_.max_dropped) pipeline_.programs.losses_allowed = plan_.max_dropped->parts_per_billion;
-    plan_.workload.clients = 0;
-    // A pipeline that edits spans on purpose must still be judged for losses, at the end of the run.
-    plan_.keep_going |= std::ranges::count(plan_.known_gaps, "span-integrity", &sim::KnownGap::monitor) > 0;
-    AddApplications(pipeline_.assignment->applications(), plan_);
-    SetTimes(traffic, plan_);
-    plan_.exports.pipeline += connections_.wait;
-    pipeline_.load_ends = plan_.storm;
-  }
-
   void AddHint(sim::Report& report) const {
     if (!pipeline_.reached_program) {
       report.notes.push_back({"cluster.programs",
@@ -254,25 +216,5 @@ class PipelineWorkload final : public Workload {
 }  // namespace
 
 std::unique_ptr<Workload> MakePipelineWorkload(Setup& setup) { return std::make_unique<PipelineWorkload>(setup); }
-
-void PipelineEnd::SetClocks(sim::programs::Clocks clocks) {
-  clocks_ = clocks;
-  if (!endpoint_) endpoint_ = sim::programs::MakeEndpoint(host_.node(), pipeline_.nodes, host_);
-  endpoint_->SetClock(clocks.monotonic);
-}
-
-// The stack's timers may fail a connection, and the process may then give it new work.
-std::optional<core::Duration> PipelineEnd::Run() {
-  endpoint_->Run();
-  if (host_.runs()) Poll();
-  return endpoint_->Run();
-}
-
-// The new stack has no listener, so it refuses connections and resets the old ones.
-void PipelineEnd::Kill() {
-  EndProcess();
-  if (endpoint_) std::exchange(endpoint_, nullptr)->Run();
-  SetClocks(clocks_);
-}
 
 }  // namespace tools::programs

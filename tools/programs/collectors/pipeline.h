@@ -11,11 +11,10 @@
 #include <vector>
 
 #include "protocols/collector/traffic.h"
-#include "sim/programs/endpoint.h"
-#include "tools/programs/behaviour.h"
 #include "tools/programs/collectors/export_link.h"
 #include "tools/programs/collectors/sent_spans.h"
 #include "tools/programs/evidence.h"
+#include "tools/programs/played_process.h"
 #include "tools/programs/wire/recorder.h"
 
 namespace tools::programs {
@@ -32,7 +31,8 @@ struct Pipeline {
   std::uint32_t collectors = 0;
   std::unique_ptr<collector::Traffic> traffic;  // null with services
   std::unique_ptr<collector::Assignment> assignment;
-  core::Duration load_ends{};
+  core::Duration load_ends{};  // on the applications' clocks, which count from the beginning of the load
+  const sim::Plan* plan = nullptr;
 
   std::uint32_t nodes = 0;  // of the whole run
   facts::BehindPrograms programs;
@@ -51,31 +51,14 @@ struct Pipeline {
   bool reached_backend = false;
 };
 
-// A process that faultline plays, on a machine with a TCP stack.
-class PipelineEnd : public Behaviour {
+class PipelineEnd : public PlayedProcess {
  public:
-  PipelineEnd(Host& host, Pipeline& pipeline) : host_(host), pipeline_(pipeline) {}
-
-  void SetClocks(sim::programs::Clocks clocks) override;
-  void Receive(std::uint32_t from, const sim::programs::Packet& packet) override { endpoint_->Receive(from, packet); }
-  std::optional<core::Duration> Run() override;
-  void Kill() override;
+  PipelineEnd(Host& host, Pipeline& pipeline) : PlayedProcess(host, pipeline.nodes), pipeline_(pipeline) {}
 
  protected:
-  using Endpoint = sim::programs::Endpoint;
-
-  // Handles the bytes that have arrived.
-  virtual void Poll() = 0;
-  // Closes the connections and forgets the state of the process.
-  virtual void EndProcess() = 0;
-
-  Host& host_;
   Pipeline& pipeline_;
-  std::unique_ptr<Endpoint> endpoint_;
-  sim::programs::Clocks clocks_;
 };
 
-std::unique_ptr<Behaviour> MakeApplication(Host& host, Pipeline& pipeline);
 std::unique_ptr<Behaviour> MakeBackend(Host& host, Pipeline& pipeline);
 
 }  // namespace tools::programs

@@ -64,6 +64,10 @@ bool Circumstances::IsExempt(std::uint32_t node) const {
 
 std::vector<std::string> NamesOfNodes(const sim::Plan& plan) {
   std::vector<std::string> names;
+  if (sim::programs::HasObjectStore(plan)) {
+    names.resize(plan.nodes);
+    names.emplace_back(sim::programs::kObjectStoreName);
+  }
   if (!sim::programs::HasServices(plan)) return names;
   for (const sim::programs::GroupPlan& group : plan.programs->groups) {
     for (std::uint32_t i = 0; i < group.nodes; ++i)
