@@ -90,7 +90,7 @@ struct Reader {
   // The readers take turns, so that their traces are spread evenly over the load. An unused turn is kept.
   template <class Env>
   [[nodiscard]] bool HasTurn(const Env& env) const {
-    return turn <= env.now() && turn.time_since_epoch() < env.config().load_ends;
+    return turn <= env.now() && turn.time_since_epoch() < env.config().reading->turns_end;
   }
 
   template <class Env>

@@ -31,6 +31,7 @@ struct Reading {
   core::Duration whole_within{};    // as in core::AnswerPromise
   std::uint32_t readers = 1;        // the applications with root spans
   core::Duration between_traces{};  // that any of them follows
+  core::Duration turns_end{};       // when the last span is emitted
   core::Duration first_pause{};
   core::Duration settle{};
   TraceIndex index{};

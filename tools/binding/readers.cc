@@ -41,11 +41,16 @@ std::shared_ptr<collector::Reading> ReadingOf(const sim::Plan& plan, const colle
   std::uint32_t count = entries;
   for (const auto& share : assignment.recorded) count += std::ranges::any_of(share, has_root) ? 1 : 0;
   count = std::max(count, 1U);
+  // A recording may end long before the faults do.
+  const core::Duration load =
+      generated.services > 0 ? plan.storm
+                             : std::max<core::Duration>(collector::ReplayLength(traffic), std::chrono::milliseconds(1));
   return std::make_shared<collector::Reading>(collector::Reading{
       .rules = {readers.timeout, readers.horizon.value(), readers.most_crashes.value(), plan.nodes, has_reliable_links},
       .whole_within = readers.whole_within.value(),
       .readers = count,
-      .between_traces = plan.storm / readers.traces + core::Duration{1},
+      .between_traces = load / readers.traces + core::Duration{1},
+      .turns_end = load,
       .first_pause = readers.first_pause,
       .settle = plan.settle});
 }

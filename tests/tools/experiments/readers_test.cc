@@ -36,6 +36,13 @@ TEST(Readers, QueryTheBackendBehindTiers) {
               HasSubstr("none lacked a span that the backend had acknowledged"));
 }
 
+TEST(Readers, FollowAShortRecordingToo) {
+  EXPECT_THAT(Said(0,
+                   "run ring_incidents --seed 1 --set traces.generated= --set traces.source=sdk-shop-json "
+                   "--set traces.speed=100 --set traces.readers.traces=10"),
+              testing::ContainsRegex("for ([5-9]|10) of 144 traces"));
+}
+
 TEST(Readers, TheirFiguresAreCompared) {
   EXPECT_THAT(Said(0, "compare region_cut --seed 1 --protocols gossip,ring --set traces.readers.traces=50"),
               AllOf(HasSubstr("answers that lack a span"), HasSubstr("queries that fail")));
