@@ -1,6 +1,7 @@
 #include "invariants/answer_view.h"
 
 #include <algorithm>
+#include <chrono>
 #include <utility>
 
 #include "invariants/span_ledger.h"
@@ -138,6 +139,13 @@ std::string AnswerView::Describe(const ShortAnswer& answer, const SpanIndex& ind
   return core::Texts(answer.node, " answered a query for ", TraceText(index.IdOf(index.TraceOf(answer.span))), " with ",
                      answer.owed - answer.missing, " of its ", answer.owed,
                      " acknowledged spans, and without the span ", index.ContentOf(answer.span));
+}
+
+std::string AnswerView::SecondsText(core::Duration time) {
+  std::string text = core::Text(core::TrueTime{std::chrono::ceil<std::chrono::milliseconds>(time)});
+  text.resize(text.find_last_not_of("0s") + 1);
+  if (text.ends_with('.')) text.pop_back();
+  return text + "s";
 }
 
 core::Fingerprint AnswerView::fingerprint() const {

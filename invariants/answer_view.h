@@ -91,6 +91,8 @@ class AnswerView {
   [[nodiscard]] SpanSet NeverReturned() const;
   // "n2 answered a query for the trace 41c2… with 3 of its 5 acknowledged spans, and without the span 0f3a…"
   [[nodiscard]] static std::string Describe(const ShortAnswer& answer, const SpanIndex& index);
+  // "107.4s", rounded up to milliseconds.
+  [[nodiscard]] static std::string SecondsText(core::Duration time);
 
   [[nodiscard]] core::Fingerprint fingerprint() const;
   void AppendTo(std::string& text) const { text += std::to_string(queries_.size()) + " queries"; }

@@ -5,7 +5,6 @@
 #pragma once
 
 #include <algorithm>
-#include <chrono>
 #include <optional>
 #include <string>
 
@@ -19,7 +18,6 @@ namespace invariants {
 
 // The short answers of a node that `is_excused` do not count.
 inline Ruling JudgeFinalAnswers(const LogViews& logs, absl::FunctionRef<bool(core::NodeId)> is_excused) {
-  using Tenths = std::chrono::duration<std::int64_t, std::deci>;
   const AnswerView& answers = *logs.answers();
   if (!answers.healed() || answers.lapsed()) return Ruling::Noted();
   const core::TrueTime healed = *answers.healed();
@@ -37,13 +35,12 @@ inline Ruling JudgeFinalAnswers(const LogViews& logs, absl::FunctionRef<bool(cor
     }
   }
   if (!worst) return Ruling::Fine(whole);
-  const auto rounded = [](core::Duration time) { return core::FormatDuration(std::chrono::floor<Tenths>(time)); };
   const SpanIndex& index = logs.ledger().index();
-  const std::string problem =
-      AnswerView::Describe(*worst, index) + ", " + rounded(worst->asked - healed) + " after the faults had ended";
+  const std::string problem = AnswerView::Describe(*worst, index) + ", " +
+                              AnswerView::SecondsText(worst->asked - healed) + " after the faults had ended";
   const core::Details details{
       .nodes = {worst->node}, .span = index.ContentOf(worst->span), .work = core::Details::Work::kStalled};
-  const std::string horizon = "the horizon is " + rounded(answers.Horizon());
+  const std::string horizon = "the horizon is " + AnswerView::SecondsText(answers.Horizon());
   if (waited(*worst) >= answers.Horizon()) return Ruling::Broken(problem + "; " + horizon).With(details);
   const core::Duration enough = (worst->asked - healed - waited(*worst) + answers.Horizon()) *
                                 AnswerView::kPartsOfSettle / (AnswerView::kPartsOfSettle - 1);

@@ -32,8 +32,7 @@ struct TimelyAnswers {
     if (age <= within) return Ruling::Noted();
     const SpanIndex& index = logs.ledger().index();
     return Ruling::Broken(core::Texts(AnswerView::Describe(*answer, index), ", which was acknowledged ",
-                                      core::FormatDuration(std::chrono::ceil<std::chrono::milliseconds>(age)),
-                                      " before the query; the promise is ",
+                                      AnswerView::SecondsText(age), " before the query; the promise is ",
                                       within == core::Duration{} ? "\"at once\"" : core::FormatDuration(within)))
         .With({.nodes = {answer->node}, .span = index.ContentOf(answer->span)});
   }

@@ -72,13 +72,12 @@ class Explainer {
     if (!drawn.ok()) return drawn.status();
     drawn_ = *std::move(drawn);
     told_.question = question_;
-    absl::StatusOr<sim::Report> report =
-        tell_ != nullptr ? Record(how_.max_events, FieldsFrom(UINT64_MAX), nullptr) : RehearseAndRecord();
+    absl::StatusOr<sim::Report> report = tell_ != nullptr ? RecordPrograms() : RehearseAndRecord();
     if (!report.ok()) return report.status();
     if (absl::Status wanted = CheckViolated(*report); !wanted.ok()) return wanted;
     told_.report = *std::move(report);
     if (tell_ != nullptr && explains_violation()) told_.event_to_debug = violation().details.crash_event;
-    if (tell_ != nullptr && question_.is_about_spans()) {
+    if (tell_ != nullptr && asks_wire_) {
       asked_ = story::SubjectOfQuestion(told_.report, question_);
       if (!asked_) return absl::NotFoundError("no call or export of this run has that span or trace");
     }
@@ -135,22 +134,45 @@ class Explainer {
     }
   }
 
+  absl::StatusOr<sim::Report> Rehearse(invariants::Monitor* observer) const {
+    return Run(Limited(how_.max_events),
+               {.seed = seed_, .extras = {.seeks_causes = how_.seeks_causes}, .span_observer = observer});
+  }
+
+  // The story of programs that store traces follows a span, unless their violation is about something else.
+  absl::StatusOr<sim::Report> RecordPrograms() {
+    const auto record = [&](invariants::Monitor* observer) {
+      return Record(how_.max_events, FieldsFrom(UINT64_MAX), observer);
+    };
+    if (!follows_span_) return record(nullptr);
+    story::Subjects subjects;
+    absl::StatusOr<sim::Report> first =
+        story::FindSubject([this](invariants::Monitor* observer) { return Rehearse(observer); }, question_, subjects);
+    if (!first.ok() || !CheckViolated(*first).ok()) return first;
+    told_.first_trace = subjects.example;
+    const bool is_about_span = !question_.empty() || !first->violation || first->violation->details.span;
+    absl::StatusOr<sim::Report> report = subjects.found && is_about_span
+                                             ? story::NoteSpans(record, drawn_, *subjects.found, 0, notes_)
+                                             : record(nullptr);
+    if (report.ok()) KeepExplanation(*first, *report);
+    return report;
+  }
+
+  // Only the first run has looked for likely causes, and for the name of a span.
+  static void KeepExplanation(const sim::Report& first, sim::Report& report) {
+    if (report.violation && first.violation && report.violation->monitor == first.violation->monitor)
+      report.violation->explanation = first.violation->explanation;
+  }
+
   // A first run finds the story's subject and its end. The timeline follows fields backwards from that end.
   absl::StatusOr<sim::Report> RehearseAndRecord() {
-    const auto rehearse = [&](invariants::Monitor* observer) {
-      return Run(Limited(how_.max_events),
-                 {.seed = seed_, .extras = {.seeks_causes = how_.seeks_causes}, .span_observer = observer});
-    };
+    const auto rehearse = [this](invariants::Monitor* observer) { return Rehearse(observer); };
     if (question_.is_about_spans() && !drawn_.traffic)
       return absl::NotFoundError(drawn_.scenario.plan.name + " has clients, and no spans or traces");
     story::Subjects subjects;
     absl::StatusOr<sim::Report> first =
         drawn_.traffic ? story::FindSubject(rehearse, question_, subjects) : rehearse(nullptr);
     if (!first.ok() || !CheckViolated(*first).ok()) return first;
-    if (follows_span_ && !(subjects.found && (!first->violation || first->violation->details.span))) {
-      tell_ = experiment_.protocol->ways.tell;
-      return Record(how_.max_events, FieldsFrom(UINT64_MAX), nullptr);
-    }
     told_.first_trace = subjects.example;
     if (first->violation && question_.empty()) FindCauseEvent(*first->violation);
     const std::uint64_t last = LastEventOf(*first);
@@ -170,9 +192,7 @@ class Explainer {
     absl::StatusOr<sim::Report> report = subjects.found
                                              ? story::NoteSpans(record, drawn_, *subjects.found, last, notes_)
                                              : story::NoteFacts(record, drawn_, invariant, last, notes_);
-    // Only the first run has looked for likely causes, and for the name of a span.
-    if (report.ok() && report->violation && first->violation && report->violation->monitor == first->violation->monitor)
-      report->violation->explanation = first->violation->explanation;
+    if (report.ok()) KeepExplanation(*first, *report);
     return report;
   }
 
@@ -279,8 +299,10 @@ class Explainer {
   }
 
   void TellPrograms() {
-    const auto story = std::make_shared<story::Story>(asked_ ? story::TellTrace(told_.report, *asked_)
-                                                             : tell_(told_.report, told_.history, told_.seen));
+    const auto story =
+        std::make_shared<story::Story>(asked_         ? story::TellTrace(told_.report, *asked_)
+                                       : notes_.trace ? story::TellStoredSpan(told_.report, std::move(notes_))
+                                                      : tell_(told_.report, told_.history, told_.seen));
     if (how_.all) story->most_explained = story::kAllLines;
     for (const story::Line* line : story->Choose(story->most_explained)) {
       if (told_.steps.empty() || told_.steps.back().event != line->event)
@@ -392,10 +414,10 @@ class Explainer {
   const Question& question_ = how_.question;
   // Questions about programs are answered like those about protocols, unless only the wire knows their spans.
   const bool asks_wire_ = question_.is_about_spans() && sim::programs::HasServices(experiment_.scenario.plan);
-  // So is a run of programs that store traces, unless its violation is about something other than a span.
-  const bool follows_span_ = question_.empty() && sim::programs::StoresTraces(experiment_.scenario.plan);
-  decltype(Overrides::tell) tell_ =
-      (question_.empty() && !follows_span_) || asks_wire_ ? experiment_.protocol->ways.tell : nullptr;
+  const bool follows_span_ =
+      (question_.empty() || question_.is_about_spans()) && sim::programs::StoresTraces(experiment_.scenario.plan);
+  const decltype(Overrides::tell) tell_ =
+      question_.empty() || asks_wire_ || follows_span_ ? experiment_.protocol->ways.tell : nullptr;
   std::optional<sim::programs::TraceSubject> asked_;
   Experiment drawn_;  // by a swarm
   RecordedHistory recorded_;

@@ -283,6 +283,19 @@ class WireRanker : Ranking {
   Lane holder_;
 };
 
+// The story of a run, with the lines, subject and waterfall of `notes`.
+Story TellAround(const sim::Report& report, Story notes, Lane holder) {
+  Story story = ReadLines(report, std::move(notes.lines));
+  story.is_whole = true;
+  story.told = story.lines.size();
+  story.most_explained = kLinesOfWire;
+  story.subject = std::move(notes.subject);
+  story.trace = std::move(notes.trace);
+  if (report.violation) story.violation = report.violation->explanation;
+  WireRanker(story, holder).RankAll();
+  return story;
+}
+
 bool ListensTo(const std::string& name, invariants::FactTag fact) {
   const invariants::Invariant* const invariant = invariants::Find(name);
   return invariant != nullptr && invariant->make()->HandlerOf(fact) != nullptr;
@@ -320,15 +333,18 @@ std::optional<TraceSubject> SubjectOfQuestion(const sim::Report& report, const Q
 
 Story TellTrace(const sim::Report& report, const TraceSubject& subject) {
   const WireTeller teller(report, subject);
-  Story story = ReadLines(report, teller.Lines());
-  story.is_whole = true;
-  story.told = story.lines.size();
-  story.most_explained = kLinesOfWire;
-  story.subject = teller.Subject();
-  story.trace = teller.Rows();
-  if (report.violation) story.violation = report.violation->explanation;
-  WireRanker(story, subject.node).RankAll();
-  return story;
+  return TellAround(report, {.lines = teller.Lines(), .subject = teller.Subject(), .trace = teller.Rows()},
+                    subject.node);
+}
+
+// The programs' own words come from the node whose answer lacked the span.
+Story TellStoredSpan(const sim::Report& report, Story notes) {
+  std::erase_if(notes.lines, [](const Line& line) { return line.detail == Detail::kBegins; });
+  for (Line& line : notes.lines) line.rank = 1;
+  const auto last = std::find_if(notes.lines.rbegin(), notes.lines.rend(), IsLoss);
+  const Lane blamed = last == notes.lines.rend() ? 0 : last->lanes.front();
+  if (last != notes.lines.rend()) last->proves = true;
+  return TellAround(report, std::move(notes), blamed);
 }
 
 }  // namespace tools::story

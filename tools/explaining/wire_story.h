@@ -18,7 +18,10 @@ std::optional<sim::programs::TraceSubject> SubjectOfQuestion(const sim::Report& 
 // Like Tell, with the subject's calls, exports and waterfall. `report` must have a timeline.
 Story TellTrace(const sim::Report& report, const sim::programs::TraceSubject& subject);
 
-// For it: ReadLines, with these further lines in the order of their events.
+// Likewise for programs that store traces. `notes` follow a span; see NoteSpans.
+Story TellStoredSpan(const sim::Report& report, Story notes);
+
+// For both: ReadLines, with these further lines in the order of their events.
 Story ReadLines(const sim::Report& report, std::vector<Line> notes);
 
 }  // namespace tools::story
