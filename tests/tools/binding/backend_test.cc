@@ -10,6 +10,7 @@
 #include "tools/bind_backend.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/summary.h"
+#include "tools/properties/drawn_run.h"
 
 namespace tools::backend_test {
 namespace {
@@ -165,6 +166,11 @@ TEST_F(Backend, APromiseToSurviveALostNodeIsTested) {
   };
   EXPECT_EQ(violations({"cluster.protocol=round"}), 0U);
   EXPECT_GT(violations({"cluster.protocol=round", "traces.readers.lost_nodes=1"}), 0U);
+}
+
+TEST_F(Backend, APropertyDrawsItsRuns) {
+  EXPECT_EQ(ViolatedBy(DrawRun("round", 1)), "");
+  EXPECT_THAT(ViolatedBy(DrawRun("round", 1, "swarm", {"cluster.config.defect=invents"})), HasSubstr("span-integrity"));
 }
 
 TEST(SpanCausalityOfAnswers, ASpanMustHaveReachedTheBackend) {
