@@ -30,8 +30,8 @@ struct NodeReport {
   std::string stop_signal = "SIGTERM";
 };
 
-// The subject of the evidence about the user's test.
-inline constexpr std::string_view kTestOperation = "test";
+// The subjects of the evidence about the user's test, and about the queries for traces.
+inline constexpr std::string_view kTestOperation = "test", kQueryOperation = "query";
 
 // One thing that the programs must have done before the run may hold.
 struct Evidence {

@@ -24,7 +24,8 @@ namespace tools::programs {
 
 // The names of operations have static storage. These have rules of their own.
 inline constexpr std::string_view kReadOperation = "read", kWriteOperation = "write", kCasOperation = "cas";
-inline constexpr std::string_view kAddOperation = "add", kExportOperation = "export", kQueryOperation = "query";
+inline constexpr std::string_view kAddOperation = "add", kExportOperation = "export";
+using sim::programs::kQueryOperation;
 using sim::programs::kTestOperation;
 
 class EvidenceLog {

@@ -27,17 +27,18 @@ std::string WithError(const std::string& text, const Evidence& evidence) {
 
 std::string WhyUnanswered(const Evidence& evidence) {
   const std::string& subject = evidence.subject;
+  const std::string succeeded = subject == sim::programs::kQueryOperation ? " was answered" : " was acknowledged";
   switch (evidence.kind) {
     case Evidence::Kind::kOperatorsWork:
       return evidence.commonest_error;
     case Evidence::Kind::kAfterHealing:
-      return WithError("no " + subject + " was acknowledged after healing", evidence);
+      return WithError("no " + subject + succeeded + " after healing", evidence);
     case Evidence::Kind::kRollCall:
       return WithError("no " + subject + " was served after healing", evidence);
     case Evidence::Kind::kMember:
       return WithError(subject + " did not serve", evidence);
     default:
-      return WithError("no " + subject + " was acknowledged", evidence);
+      return WithError("no " + subject + succeeded, evidence);
   }
 }
 

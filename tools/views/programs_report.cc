@@ -106,7 +106,8 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
       continue;
     }
     std::string line = evidence.subject + (evidence.kind == Evidence::Kind::kOperation ? ": " : " after healing: ") +
-                       Grouped(evidence.shown) + " of " + Grouped(evidence.tried) + " acknowledged";
+                       Grouped(evidence.shown) + " of " + Grouped(evidence.tried) +
+                       (evidence.subject.starts_with(programs::kQueryOperation) ? " answered" : " acknowledged");
     if (evidence.times_of_error > 0)
       line += "; " + Grouped(evidence.times_of_error) + " got: " + evidence.commonest_error;
     add(line);

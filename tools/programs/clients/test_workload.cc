@@ -36,7 +36,8 @@ class TestProgram final : public Program {
       : Program(host, setup.plan.programs->machines[host.node()]), setup_(setup), passed_(passed) {}
 
   void Receive(std::uint32_t from, const sim::programs::Packet& packet) override {
-    if (!first_heard_ && !packet.bytes.empty() && from < setup_.plan.nodes) first_heard_ = host().now();
+    const bool is_server = from < setup_.plan.nodes || sim::programs::HasObjectStore(setup_.plan);
+    if (!first_heard_ && !packet.bytes.empty() && is_server) first_heard_ = host().now();
     if (!packet.bytes.empty() && from < setup_.plan.nodes) last_heard_[core::NodeId{from}] = host().now();
     has_connected_ = has_connected_ || packet.kind == sim::programs::Packet::Kind::kSynAck;
     Program::Receive(from, packet);

@@ -40,9 +40,10 @@ void AddApplications(const Connections& connections, const sim::programs::GroupP
   pipeline.load_ends = plan.storm = std::max(plan.storm, collector::ReplayLength(traffic));
   plan.ask_again = collector::AskAgain(traffic.exporter);
   plan.exports = internal::ExportTimesOf(traffic);
-  // A span may pass through every program, and wait for a retry in each.
-  plan.exports.pipeline += connections.wait + std::ssize(plan.programs->groups) *
-                                                  std::max(plan.programs->recovery_timeout, kLongestCollectorBackOff);
+  // A span may pass through every program but those that store it, and wait for a retry in each.
+  const auto forwarders = std::ranges::count_if(plan.programs->groups, [](const auto& group) { return !group.query; });
+  plan.exports.pipeline +=
+      connections.wait + forwarders * std::max(plan.programs->recovery_timeout, kLongestCollectorBackOff);
   setup.Announces<facts::SpanEmitted, facts::SpanDropped, facts::SpanConfirmed, facts::ExporterLevel, facts::SpanStored,
                   facts::SpanAcknowledged, facts::StoreShared, facts::StoreEmptied, facts::BehindPrograms,
                   facts::ExportAcknowledged, facts::SpanRefused, facts::SpanAltered>();
@@ -130,11 +131,14 @@ void HttpApplication::OnResponse(core::NodeId from, std::uint64_t sequence, cons
   application_.On(collector::ExportRefused{sequence, permanent, answer.retry_after}, *this);
 }
 
-// An application does not try another receiver after a final refusal, so each receiver's last answer counts.
+// An application does not try another receiver after a final refusal, so each receiver's last answer counts. But a
+// backend may refuse while a fault keeps it from its replicas.
 void HttpApplication::CountFinalAnswer(core::NodeId from, std::uint64_t sequence, const std::string& error) const {
   EvidenceLog& evidence = *pipeline_.evidence;
   error.empty() ? evidence.Acknowledged(IdOf(sequence)) : evidence.Failed(IdOf(sequence), error);
-  error.empty() ? evidence.Answered(core::Number(from)) : evidence.Refused(core::Number(from), error);
+  if (error.empty()) return evidence.Answered(core::Number(from));
+  const sim::Plan& plan = *pipeline_.plan;
+  if (!sim::programs::StoresTraces(plan) || !HasFaults(plan) || IsHealed()) evidence.Refused(core::Number(from), error);
 }
 
 void HttpApplication::EndProcess() {

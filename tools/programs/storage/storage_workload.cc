@@ -6,6 +6,7 @@
 
 #include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
+#include "sim/liveness/time_bounds.h"
 #include "tools/binding/readers.h"
 #include "tools/binding/span_account.h"
 #include "tools/programs/collectors/pipeline_application.h"
@@ -87,17 +88,18 @@ class StorageWorkload final : public Workload {
     CountSpans(report);
     for (const auto& [kind, text] : pipeline_.troubles) report.notes.push_back({"cluster.programs", text});
     AddHint(report);
-    setup_.promises().AddTo(report);
   }
 
  private:
-  // The programs state no promise, so the scenario's readers do. A member that a fault has stopped needs time to start
-  // before it can answer.
+  // The programs state no promise, so the scenario's readers do. The run would grow to the time that it needs anyway,
+  // and readers that know this time make fewer queries.
   void AddReaders() {
     sim::ReadersPlan& readers = plan_.readers.value();
     plan_.needs.answers.emplace();
     readers.most_lost_nodes = readers.most_lost_nodes.value_or(plan_.needs.answers->lost_nodes);
-    if (plan_.settles_until_done) plan_.settle = std::max(plan_.settle, 2 * plan_.programs->recovery_timeout);
+    const core::Duration needed =
+        sim::SettleNeeded(plan_) + (HasFaults(plan_) ? LongestTcpBackOff(plan_) : core::Duration{});
+    if (plan_.settles_until_done) plan_.settle = std::max(plan_.settle, needed + needed / 4);
     CompleteReaders(plan_);
     readers_.reading = ReadingOf(plan_, *pipeline_.traffic, *pipeline_.assignment);
     readers_.collectors = static_cast<std::uint32_t>(readers_.servers.size());
