@@ -13,7 +13,7 @@ function(faultline_server_scripts)
     set_tests_properties(server.${script} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
   endforeach()
 endfunction()
-faultline_server_scripts(crashes junit_runners maelstrom pcap workloads)
+faultline_server_scripts(crashes junit_runners maelstrom object_store pcap workloads)
 foreach(example hashicorp-raft memberlist pysyncobj)
   add_test(NAME server.${example} COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/libraries.sh ${FAULTLINE_PROGRAM} ${example})
   set_tests_properties(server.${example} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
@@ -38,6 +38,10 @@ foreach(property useless_subjects collector_configurations)
   add_test(NAME server.${property} COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
   set_tests_properties(server.${property} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()
+
+add_test(NAME server.tracing_backend COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/tracing_backend/verdicts.py
+  ${FAULTLINE_PROGRAM})
+set_tests_properties(server.tracing_backend PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
 faultline_suite(servers)
 
