@@ -32,8 +32,10 @@ void AnswerView::Enter(core::NodeId /*node*/, const facts::SpanEmitted& /*f*/, c
 
 void AnswerView::Enter(core::NodeId /*node*/, const facts::SpanAcknowledged& /*f*/, const LogViews& logs,
                        core::TrueTime now) {
-  if (const std::uint32_t span = logs.ledger().span(); span < spans_.size())
-    spans_[span].acknowledged = std::min(spans_[span].acknowledged, now);
+  if (logs.ledger().span() >= spans_.size()) return;
+  Span& span = spans_[logs.ledger().span()];
+  span.acknowledged = std::min(span.acknowledged, now);
+  span.owed_from = std::min<std::size_t>(span.owed_from, queries_.size());
 }
 
 void AnswerView::Enter(core::NodeId reader, const facts::TraceQueried& f, const LogViews& logs, core::TrueTime now) {
@@ -43,7 +45,8 @@ void AnswerView::Enter(core::NodeId reader, const facts::TraceQueried& f, const 
     trace.place = static_cast<std::uint32_t>(traces_.size());
     traces_.push_back({number});
   }
-  queries_[core::FingerprintOf(std::pair(reader, f.query))] = {now, trace.place, f.node};
+  const Query query{.sent = now, .trace = trace.place, .node = f.node, .place = queries_.size()};
+  queries_[core::FingerprintOf(std::pair(reader, f.query))] = query;
 }
 
 void AnswerView::Enter(core::NodeId /*reader*/, const facts::SpanReturned& f, const LogViews& logs,
@@ -68,7 +71,8 @@ void AnswerView::Enter(core::NodeId reader, const facts::QueryAnswered& f, const
   const bool is_of_core = IsOfCore(*query, logs);
   if (is_of_core) trace.last_served = std::max(trace.last_served.value_or(query->sent), query->sent);
   if (!last_.short_answer) {
-    if (trace.last_short && !trace.whole_again && query->sent > trace.last_short->acknowledged) trace.whole_again = now;
+    if (trace.last_short && !trace.whole_again && query->place >= spans_[trace.last_short->span].owed_from)
+      trace.whole_again = now;
     return;
   }
   ++short_answers_;
@@ -83,7 +87,7 @@ AnswerView::Comparison AnswerView::Compare(const Query& query, const facts::Quer
   for (std::uint32_t at = At(traces_[query.trace].number).last_span; at != kNone; at = spans_[at].earlier) {
     Span& span = spans_[at];
     if (span.answer == answer_) span.returned = std::max(span.returned, query.sent);
-    if (span.acknowledged >= query.sent) continue;
+    if (query.place < span.owed_from) continue;
     ++found.owed;
     if (span.answer == answer_) continue;
     ++found.missing;

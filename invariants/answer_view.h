@@ -50,6 +50,7 @@ class AnswerView {
     std::uint32_t trace{};  // in traces()
     core::NodeId node{};
     enum class State : std::uint8_t { kOpen, kAnswered, kFailed } state{};
+    std::size_t place{};  // among all queries
   };
   // Of the QueryAnswered that is being announced.
   struct Comparison {
@@ -105,6 +106,8 @@ class AnswerView {
     std::uint32_t earlier = kNone;  // the span of its trace that was emitted before it
     std::uint64_t answer{};         // the number of the last answer that had it
     core::TrueTime acknowledged = core::TrueTime::max();
+    // The place of the first query after that. A reader may send it in the same instant.
+    std::size_t owed_from = SIZE_MAX;
     core::TrueTime returned = core::TrueTime::min();  // when the last query was sent whose answer had it
   };
   struct OfTrace {

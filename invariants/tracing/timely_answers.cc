@@ -29,7 +29,7 @@ struct TimelyAnswers {
     if (has_lapsed || owed == 0) return Ruling::Noted();
     if (!answer) return Ruling::Fine();
     const core::Duration age = answer->asked - answer->acknowledged;
-    if (age <= within) return Ruling::Noted();
+    if (age < within) return Ruling::Noted();
     const SpanIndex& index = logs.ledger().index();
     return Ruling::Broken(core::Texts(AnswerView::Describe(*answer, index), ", which was acknowledged ",
                                       AnswerView::SecondsText(age), " before the query; the promise is ",
