@@ -4,8 +4,8 @@
 // is old, so a trace may be queried after 0, 0.2, 0.4, 0.7 and 1.3 s. After the load has ended, every trace is queried
 // at least ten times during the time to settle. Each query of a trace goes to the next node.
 //
-// A reader neither waits for an answer nor judges it (invariants/answer_view.h does). A crash makes it forget its
-// traces.
+// A reader neither waits for an answer nor judges it (invariants/answer_view.h does). It resumes its traces after a
+// crash, or else a loss in them would go unseen.
 #pragma once
 
 #include <algorithm>
@@ -23,13 +23,6 @@ namespace collector::inline shipped {
 struct Reader {
   static constexpr std::int64_t kFinalRounds = 10;
 
-  struct Followed {
-    core::LocalTime due{};
-    core::LocalTime since{};
-    tracing::TraceId trace;
-    std::uint32_t node{};  // that is asked next
-  };
-
   core::List<Followed> followed;  // a heap: the first is due next
   core::LocalTime turn{};         // from then on, it may follow one more trace
   std::uint64_t query{};          // the number of the last one
@@ -37,12 +30,16 @@ struct Reader {
   // Numbers count from the start time, so that an incarnation repeats none of an earlier one.
   template <class Env>
   [[gnu::cold]] void Start(Env& env) {
-    const Reading& reading = *env.config().reading;
+    Reading& reading = *env.config().reading;
     turn = env.now() + reading.between_traces * (core::Number(env.self()) % reading.readers);
     query = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
     env.Announce(reading.rules);
     if (reading.whole_within != core::AnswerPromise::kInTheEnd)
       env.Announce(facts::WholeAnswersPromised{reading.whole_within});
+    if (reading.taken.size() <= core::Number(env.self())) reading.taken.resize(core::Number(env.self()) + 1);
+    followed = reading.taken[core::Number(env.self())];
+    std::make_heap(followed.begin(), followed.end(), IsDueLater);
+    if (!followed.empty()) On(ReaderTimer{}, env);
   }
 
   template <class Env>
@@ -53,6 +50,7 @@ struct Reader {
       turn += env.config().reading->between_traces * env.config().reading->readers;
       followed.push_back(
           {env.now(), env.now(), span.trace, static_cast<std::uint32_t>(env.Draw(env.config().collectors))});
+      env.config().reading->taken[core::Number(env.self())].push_back(followed.back());
       std::push_heap(followed.begin(), followed.end(), IsDueLater);
     }
     if (followed.size() > before) On(ReaderTimer{}, env);

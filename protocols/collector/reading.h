@@ -25,6 +25,14 @@ class TraceIndex {
   core::FingerprintMap<core::None> known_;
 };
 
+// A trace that a reader follows.
+struct Followed {
+  core::LocalTime due{};
+  core::LocalTime since{};
+  tracing::TraceId trace;
+  std::uint32_t node{};  // that is asked next
+};
+
 // Each run has its own.
 struct Reading {
   facts::ReaderStarted rules;
@@ -35,6 +43,7 @@ struct Reading {
   core::Duration first_pause{};
   core::Duration settle{};
   TraceIndex index{};
+  core::List<core::List<Followed>> taken{};  // by node: all its traces, as at their first queries
 };
 
 // For facts::SpanReturned. It is never 0.

@@ -14,8 +14,11 @@ void CompleteReaders(sim::Plan& plan) {
   const core::AnswerPromise own = plan.needs.answers.value_or(core::AnswerPromise{});
   readers.whole_within = readers.whole_within.value_or(own.whole_within);
   readers.most_crashes = readers.most_crashes.value_or(own.crashes);
+  // While the promise lets an answer lack a span, its absence proves no loss.
+  const core::Duration promised =
+      readers.whole_within == core::AnswerPromise::kInTheEnd ? core::Duration{} : *readers.whole_within;
   const core::Duration horizon =
-      std::min<core::Duration>(readers.horizon.value_or(own.horizon), std::chrono::hours(24));
+      std::min<core::Duration>(std::max(readers.horizon.value_or(own.horizon), promised), std::chrono::hours(24));
   readers.horizon = horizon;
   constexpr std::int64_t kParts = invariants::AnswerView::kPartsOfSettle;
   plan.settle = std::max(plan.settle, horizon * kParts / (kParts - 1));

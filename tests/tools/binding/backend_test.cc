@@ -122,6 +122,12 @@ TEST_F(Backend, OneThatReturnsNothingDoesNotHold) {
   EXPECT_EQ(Verdict("fails", {"cluster.network.loss=1%"}), "inconclusive");
 }
 
+TEST_F(Backend, ReadersResumeTheirTracesAfterACrash) {
+  EXPECT_THAT(Verdict("memory", {"faults[1].kind=crash", "faults[1].targets=service-0", "faults[1].at=9900ms",
+                                 "faults[1].lasts=100ms"}),
+              HasSubstr("trace-completeness: "));
+}
+
 TEST_F(Backend, AnAnswerHasOnlySpansAsTheyWereSent) {
   EXPECT_THAT(Verdict("invents"), AllOf(HasSubstr("span-integrity: "), HasSubstr("that nobody emitted")));
   EXPECT_THAT(Verdict("reparents"), HasSubstr("whose ids differ"));
