@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "sim/programs/report.h"
 #include "tools/experiments/names.h"
 #include "tools/support/number_text.h"
 
@@ -142,7 +143,8 @@ RunService ServiceRecorder::Finish(const sim::Report& report) {
     if (const auto found = losses.find({"cluster", "disk_lost"}); found != losses.end())
       service_.vanished = found->second;
   }
-  service_.storm = report.service ? report.service->storm : std::min(plan_.storm, report.simulated);
+  const core::Duration began = report.programs ? report.programs->storm_began : core::Duration{};
+  service_.storm = report.service ? began + report.service->storm : std::min(plan_.storm, report.simulated);
   service_.ExtendTo(service_.storm);
   for (const sim::ServiceLevel& level : service_.levels.services) {
     if (!level.outages.empty()) service_.ExtendTo(level.outages.back().until);

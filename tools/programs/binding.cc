@@ -8,6 +8,7 @@
 #include "sim/liveness/time_bounds.h"
 #include "sim/programs/report.h"
 #include "sim/run.h"
+#include "sim/service_levels.h"
 #include "tools/applicability/exclusions.h"
 #include "tools/binding/bound.h"
 #include "tools/programs/computer.h"
@@ -200,6 +201,16 @@ bool IsAddressSanitizer(const sim::programs::Inputs::value_type& input) {
   return input.second.is_code && input.first.second.find("/libasan.so") != std::string::npos;
 }
 
+// Nobody asks for service before the cluster is ready, so that time is no part of a share of availability.
+void LeaveOutSetUp(core::Duration storm_began, sim::Report& report) {
+  if (!report.service || !report.levels) return;
+  const auto shorten = [storm_began](auto& level) {
+    level.storm = std::max(level.storm - storm_began, level.unserved);
+  };
+  shorten(*report.service);
+  std::ranges::for_each(report.levels->services, shorten);
+}
+
 void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->unsupported = cluster.unsupported;
@@ -208,6 +219,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs->client_machines =
       static_cast<std::uint32_t>(plan.machines.size()) - FirstClientOf(cluster.setup.plan);
   report.programs->storm_began = cluster.storm_began;
+  LeaveOutSetUp(cluster.storm_began, report);
   report.programs->has_written = cluster.has_written;
   report.programs->attacked_first_start = plan.attacks_first_start;
   if (cluster.lost_unsynced)
