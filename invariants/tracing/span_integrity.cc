@@ -67,14 +67,15 @@ struct SpanIntegrity {
   Ruling On(core::NodeId /*reader*/, const facts::QueryAnswered& f, const LogViews& logs) {
     const core::List<facts::SpanReturned> spans = std::exchange(returned, {});
     for (const facts::SpanReturned& span : spans) {
-      const auto answered = [&](const char* how, ViolationKind kind = ViolationKind()) {
-        return Ruling::Broken(core::Texts(f.node, " answered a query for ", TraceText(f.trace), " with a span ", how),
+      const auto answered = [&](const std::string& how, ViolationKind kind = ViolationKind()) {
+        return Ruling::Broken(core::Texts(f.node, " answered a query for ", TraceText(f.trace), " with a span ") + how,
                               kind)
             .With({.nodes = {f.node}, .span = span.content});
       };
       const std::uint32_t number = logs.ledger().index().Find(span.content);
       if (number >= checksums.size() || checksums[number] == 0) return answered("that nobody emitted");
-      if (checksums[number] != ChecksumOfIds(span)) return answered("whose ids differ from those it was emitted with");
+      if (checksums[number] != ChecksumOfIds(span))
+        return answered(core::Texts("whose ids differ from those it was emitted with: ", span.content));
       if (span.trace != f.trace) return answered("of another trace");
       if (number < times.size() && times[number] != 0 && times[number] != span.times)
         return answered("whose start or end differs from the one that was exported");

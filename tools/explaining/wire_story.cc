@@ -344,7 +344,15 @@ Story TellStoredSpan(const sim::Report& report, Story notes) {
   const auto last = std::find_if(notes.lines.rbegin(), notes.lines.rend(), IsLoss);
   const Lane blamed = last == notes.lines.rend() ? 0 : last->lanes.front();
   if (last != notes.lines.rend()) last->proves = true;
-  return TellAround(report, std::move(notes), blamed);
+  Story story = TellAround(report, std::move(notes), blamed);
+  // Nothing shows which file had the span, but the first losses of a power failure may well be its own.
+  constexpr int kMostLosses = 3, kRankOfLoss = 70;
+  const auto first = std::ranges::find(story.lines, Kind::kSpan, &Line::kind);
+  int losses = 0;
+  for (auto line = first; line != story.lines.end() && losses < kMostLosses; ++line) {
+    if (line->kind == Kind::kLoss) line->rank = kRankOfLoss - losses++;
+  }
+  return story;
 }
 
 }  // namespace tools::story

@@ -70,7 +70,7 @@ class Workload {
   virtual void Complete(Request& /*request*/, const sim::RequestDraw& /*draw*/) {}
   // A process has read these bytes from a connection.
   virtual void OnRead(Host& /*host*/, const sim::programs::StreamEnd& /*end*/, std::string_view /*bytes*/) {}
-  // The node to which the invariants ascribe a fact. An application may announce what it has seen a program do.
+  // The node to which the invariants ascribe a fact. An application announces a program's acknowledgements.
   virtual core::NodeId ActorOf(core::NodeId announcer, const Fact& /*fact*/) { return announcer; }
   // After each step. A run whose clients are served lasts at least until then.
   virtual core::TrueTime WatchUntil(const sim::MachineStep& /*step*/) { return {}; }

@@ -12,7 +12,7 @@ namespace facts {
 struct AnswerFlawed {
   TraceId trace;  // that was asked for
   core::NodeId node{};
-  std::string with{};  // "a span whose name differs from the one that was exported"
+  std::string with{};  // "more than 64 MiB"
   std::optional<core::Fingerprint> span{};
 };
 

@@ -39,7 +39,7 @@ TEST(RingBesideTempo, HasItsOutcomes) {
 
 // docs/collectors/real-backend.md explains these differences, so it must change with them.
 TEST(RingBesideTempo, DiffersWhereItLacksTheBucketOrTheCompactor) {
-  for (const char* variant : {"kill_two_in_the_end", "idle", "clock_then_restart"})
+  for (const char* variant : {"clock_then_restart", "kill_two_in_the_end", "idle"})
     EXPECT_FALSE(Agrees(variant)) << variant;
 }
 

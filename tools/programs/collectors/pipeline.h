@@ -24,7 +24,7 @@ inline constexpr core::Duration kLongestCollectorBackOff = std::chrono::seconds(
 
 // The state that both ends share during a run.
 struct Pipeline {
-  enum class Trouble : std::uint8_t { kBadRequest, kBadResponse, kRefusal };
+  enum class Trouble : std::uint8_t { kBadRequest, kBadResponse, kRefusal, kPartialSuccess };
 
   // The configuration of collector::Application. It takes all nodes before the applications for tiers without a
   // cluster, so it addresses an export to an index of `receivers`.

@@ -118,7 +118,14 @@ void HttpApplication::OnResponse(core::NodeId from, std::uint64_t sequence, cons
     const bool rejects_all = all_were_rejected_ && (spans > 1 || rejected_before);
     CountFinalAnswer(from, sequence, rejects_all ? "a partial success that rejects every span" : "");
     Announce(facts::ExportAcknowledged{from, rejected});
-    if (rejected == 0) OnAccepted(from, application_.exporter.sending->batch);
+    if (rejected > 0 && sim::programs::StoresTraces(*pipeline_.plan)) {
+      pipeline_.troubles.try_emplace(Pipeline::Trouble::kPartialSuccess,
+                                     core::Text(from) +
+                                         " rejected some spans of an export; since it does not say "
+                                         "which, all of them count as refused");
+      return application_.On(collector::ExportRefused{sequence, true, {}}, *this);
+    }
+    OnAccepted(from, application_.exporter.sending->batch);
     return application_.On(collector::ExportAnswer{sequence, collector::ExportStatus::kOk, answer.rejected}, *this);
   }
   const bool permanent = answer.kind == otlp::Answer::Kind::kRefused;

@@ -51,7 +51,7 @@ class HttpApplication : public PipelineEnd {
   static constexpr std::uint64_t kFirstFreeTimer = 256;  // the numbers from here on are for subclasses
 
   virtual void OnSent(std::uint32_t /*node*/, const tracing::Batch& /*batch*/) {}
-  // The node has acknowledged every valid span of the export.
+  // If the node stores traces, it has acknowledged every valid span of the export.
   virtual void OnAccepted(core::NodeId /*node*/, const tracing::Batch& /*batch*/) {}
 
   void Poll() override;

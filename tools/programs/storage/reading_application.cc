@@ -144,7 +144,8 @@ class ReadingApplication final : public HttpApplication {
       readers_.has_seen_span = true;
       Announce(match.span);
       if (match.changed.empty()) continue;
-      const std::string with = "a span whose " + std::string(match.changed) + " differs from the one that was exported";
+      const std::string with = "the span " + core::Text(match.span.content) + ", whose " + std::string(match.changed) +
+                               " differs from the one that was exported";
       Announce(facts::AnswerFlawed{trace, node, with, match.span.content});
     }
     Announce(facts::QueryAnswered{trace, open.query.query, node, answer.kind != Answer::Kind::kTrace});

@@ -7,6 +7,7 @@
 #include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 #include "sim/liveness/time_bounds.h"
+#include "sim/promise_counts.h"
 #include "tools/binding/readers.h"
 #include "tools/binding/span_account.h"
 #include "tools/programs/collectors/pipeline_application.h"
@@ -88,6 +89,9 @@ class StorageWorkload final : public Workload {
     CountSpans(report);
     for (const auto& [kind, text] : pipeline_.troubles) report.notes.push_back({"cluster.programs", text});
     AddHint(report);
+    // Readers check only some of the acknowledged spans, so only the lack of any is reported.
+    setup_.promises().AddTo(report);
+    if (report.promises && report.promises->kept > 0) report.promises.reset();
   }
 
  private:

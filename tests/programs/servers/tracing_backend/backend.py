@@ -7,6 +7,7 @@ The habit `correct` puts each export's spans into the object store before it ack
 import base64
 import http.client
 import http.server
+import itertools
 import json
 import re
 import sys
@@ -16,6 +17,8 @@ import time
 ADDRESS, HABIT = sys.argv[1:3]
 KINDS = ["UNSPECIFIED", "INTERNAL", "SERVER", "CLIENT", "PRODUCER", "CONSUMER"]
 SERVER, CLIENT = 2, 3
+LAGS = {"late": 1, "lags": 0.1, "dawdles": 100}  # seconds from the acknowledgement to the write
+exports = itertools.count()
 memory = {}  # the spans of each trace
 
 
@@ -38,7 +41,7 @@ def fields(message):
         value = varint() if wire in (0, 2) else 8 if wire == 1 else 4
         if wire != 0:
             at += value
-            value = message[at - value : at]
+            value = message[at - value:at]
         found.setdefault(number, []).append(value)
     return found
 
@@ -51,8 +54,8 @@ def spans_of(export):
                 ids = (field.get(number, b"").hex() for number in (1, 2, 4))
                 start, end = (int.from_bytes(field.get(number, b""), "little") for number in (7, 8))
                 status = fields(field.get(15, b"")).get(3, [0])[0]
-                rest = {"name": field[5].decode(), "kind": field.get(6, 0), "start": start, "end": end, "status": status}
-                yield dict(zip(("trace", "id", "parent"), ids), **rest)
+                yield dict(zip(("trace", "id", "parent"), ids), name=field[5].decode(), kind=field.get(6, 0),
+                           start=start, end=end, status=status)
 
 
 def s3(method, path, body=None):
@@ -76,8 +79,8 @@ def store(spans):
     if HABIT in ("memory", "late"):
         for span in spans:
             memory.setdefault(span["trace"], []).append(span)
-    if HABIT == "late":
-        threading.Timer(1, put, [spans]).start()
+    if HABIT in LAGS:
+        threading.Timer(LAGS[HABIT], put, [spans]).start()
     elif HABIT != "memory":
         put(spans)
 
@@ -160,6 +163,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     def reply(self, status, body=b"", length=None):
         self.send_response(status)
         self.send_header("Content-Length", str(length or len(body)))
+        self.send_header("Content-Type", "application/x-protobuf" if self.command == "POST" else "application/json")
         self.end_headers()
         self.wfile.write(body)
 
@@ -170,13 +174,15 @@ class Handler(http.server.BaseHTTPRequestHandler):
             store(list(spans_of(export)) if len(export) == size else [])
         except (OSError, http.client.HTTPException):
             return self.reply(500 if HABIT == "gives_up" else 503)
-        return self.reply(200)
+        return self.reply(200, b"\x0a\x02\x08\x01" if HABIT == "rejects" and next(exports) == 1 else b"")
 
     def do_GET(self):
-        if HABIT == "fails" or (HABIT == "flaky" and time.time() % 2 < 1) or (HABIT == "one_fails" and ADDRESS[-1] == "2"):
+        if {"fails": True, "flaky": time.time() % 2 < 1, "one_fails": ADDRESS.endswith("2")}.get(HABIT):
             return self.reply(503, b"too many unhealthy instances")
-        if HABIT in ("empty", "html", "huge"):
-            return self.reply(200, b"<html>Welcome</html>" if HABIT == "html" else b"", 1 << 30 if HABIT == "huge" else 0)
+        if HABIT in ("empty", "html"):
+            return self.reply(200, b"<html>Welcome</html>" if HABIT == "html" else b"")
+        if HABIT == "huge":
+            return self.reply(200, length=1 << 30)
         path, trace = self.path.rsplit("/", 1)
         try:
             status, body = answer(self.server.server_address[1], path, rewritten(stored(trace)))

@@ -14,7 +14,8 @@ IN_THE_END = "traces.readers.promise=in the end"
 
 
 def fault(kind, target, *parameters, place=0, at="1s", lasts="2s"):
-    fields = [f"kind={kind}", f"targets={target}", f"at={at}", f"lasts={lasts}", *(f"params.{one}" for one in parameters)]
+    fields = [f"kind={kind}", f"targets={target}", f"at={at}", f"lasts={lasts}"]
+    fields += [f"params.{one}" for one in parameters]
     return [f"faults[{place}].{field}" for field in fields]
 
 
@@ -45,6 +46,10 @@ class Backend(unittest.TestCase):
         self.play(0, "correct", "expect.availability=100%")
         self.play(1, "correct", "expect.availability=100%", "store.ready=")
 
+    def test_the_time_before_they_are_ready_is_not_available(self):
+        output = self.play(0, "correct", *fault("crash", "s3", at="1s", lasts="3s"))
+        self.assertRegex(output, r"available [1-4]\d\.\d %")
+
     def test_each_api_calls_an_unknown_trace_short(self):
         for api in APIS:
             with self.subTest(api=api):
@@ -58,7 +63,7 @@ class Backend(unittest.TestCase):
         for habit, reason in (
             ("html", "with the status 200 and no trace in the JSON of its API .*<html>Welcome"),
             ("huge", "with more than 64 MiB"),
-            ("renames", "with a span whose name differs"),
+            ("renames", r"with the span [0-9a-f]{16} \(service-\d, op-\d\), whose name differs"),
             ("invents", "with a span that nobody emitted"),
         ):
             with self.subTest(habit=habit):
@@ -79,6 +84,22 @@ class Backend(unittest.TestCase):
         kill = fault("crash", "all", "keeps=all", at="2s")
         self.assertIn("trace-completeness", self.play(1, "late", IN_THE_END, *kill))
         self.assertIn("than the backend tolerates", self.play(0, "late", IN_THE_END, "traces.readers.crashes=1", *kill))
+
+    def test_the_first_query_owes_the_export_that_prompted_it(self):
+        self.assertIn("timely-answers", self.play(1, "lags", "traces.generated.services=1"))
+
+    def test_the_run_waits_as_long_as_the_promise_allows(self):
+        self.play(0, "dawdles", "traces.readers.promise=2m")
+
+    def test_readers_resume_their_traces_after_a_crash(self):
+        crashes = fault("crash", "service-0", at="3900ms", lasts="50ms") + fault("crash", "all", place=1, at="3950ms")
+        self.assertIn("trace-completeness", self.play(1, "memory", IN_THE_END, "store.nodes=1", *crashes))
+
+    def test_a_crash_before_any_acknowledgement_tests_nothing(self):
+        self.play(2, "correct", *fault("crash", "all", at="10ms", lasts="100ms"))
+
+    def test_a_partial_success_owes_nothing(self):
+        self.assertIn("all of them count as refused", self.play(0, "rejects"))
 
     def test_the_store_keeps_its_data_through_its_outages(self):
         for outage in (("crash",), ("partition",), ("pause",), ("export_refusal",), ("packet_delay", "by=3s")):
