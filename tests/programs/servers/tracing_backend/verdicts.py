@@ -108,7 +108,7 @@ class Backend(unittest.TestCase):
                 self.assertRegex(output, r"answered, [1-9]\d* failed")
 
     def test_a_final_refusal_during_a_fault_loses_only_unacknowledged_spans(self):
-        outage = fault("crash", "s3", at="3s", lasts="900ms")
+        outage = fault("export_refusal", "s3", at="2s", lasts="1500ms")
         self.assertIn("lost at application: refused", self.play(0, "gives_up", *outage))
         self.assertIn("span-delivery", self.play(1, "gives_up", "expect.max_dropped=0%", *outage))
 
