@@ -21,7 +21,8 @@ using Cases = std::initializer_list<std::pair<const char*, const char*>>;
 // For n1 of the programs db (n0 to n2) and proxy (n3).
 std::string Expanded(const std::string& text) {
   const std::vector<sim::programs::GroupPlan> groups{{"db", 0, 3}, {"proxy", 3, 1}};
-  const absl::StatusOr<std::string> result = ExpandPlaceholders(text, {groups, 4, 1, true}, 100);
+  const absl::StatusOr<std::string> result =
+      ExpandPlaceholders(text, {groups, 4, 1, sim::programs::OwnServer::kBackend}, 100);
   return result.value_or(std::string(result.status().message()));
 }
 
