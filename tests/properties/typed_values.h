@@ -22,7 +22,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
      0},
     // Programs replace the protocol under test. tests/scenarios/programs_test.cc types their fields.
     {"Cluster.programs Workload.client Workload.served_by Workload.consistency Workload.maelstrom Run.max_calls", 0},
-    {"Cluster.threads Cluster.kernel Workload.value_size Workload.test Run.first_start", 0},
+    {"Cluster.threads Cluster.kernel Cluster.object_store Workload.value_size Workload.test Run.first_start", 0},
     {"Workload.model Workload.topology Expect.availability Expect.max_messages_per_operation", 0},
     {"Expect.max_median_spread Expect.max_spread Workload.lease", 0},
     {"Workload.urls Traces.exempt Backend.aliases", 0},

@@ -46,7 +46,7 @@ constexpr auto kUndrawn = std::to_array<Undrawn>({
     {"Program.name Program.command Program.env Program.files Program.volumes Program.aliases Program.needs "
      "Program.package Program.otlp_port Program.recovery_timeout Program.roles Program.setup Program.bootstrap "
      "Program.join Program.ready Program.operations Program.root Program.is_test Program.working_folder Program.facts "
-     "Program.Variable.key Program.Variable.values",
+     "Program.Variable.key Program.Variable.values Program.query Cluster.object_store",
      "They describe the user's program."},
     {"Workload.client Workload.test Workload.served_by Workload.consistency Workload.maelstrom Workload.topology "
      "Workload.model Workload.lease Workload.urls",
