@@ -10,25 +10,24 @@
 namespace tools::ring_beside_tempo_test {
 namespace {
 
-// Whether most seeds violate the invariant that Tempo violates, or hold where it holds. A rate depends on the time that
-// computing takes, so it is not compared.
+// The ring's outcome is a violation if a tenth of the seeds have it. A rate depends on the time that computing takes,
+// so it is not compared. Even `kill_one` fails now and then, when a third write was cancelled, as in Tempo's
+// `stalled_kill`.
 bool Agrees(const std::string& variant) {
-  constexpr std::uint64_t kSeeds = 21;
+  constexpr std::uint64_t kSeeds = 100;
   const std::vector<std::string> on_ring{
       "cluster.programs=",        "cluster.object_store=",         "cluster.protocol=ring",     "cluster.nodes=3",
       "traces.readers.traces=20", "traces.readers.first_pause=1s", "traces.readers.crashes=any"};
   const std::string file = FAULTLINE_SOURCE_DIR "/docs/examples/tempo/outcomes.txtpb:" + variant;
   const Experiment ring = Prepare(Load(file, on_ring).value(), "").value();
-  std::uint64_t alike = 0;
+  const std::string& expected = ring.scenario.plan.violates;
+  std::uint64_t holds = 0, violates = 0;
   for (std::uint64_t seed = 1; seed <= kSeeds; ++seed) {
     const sim::Report report = Run(ring, {.seed = seed}).value();
-    const std::string& expected = ring.scenario.plan.violates;
-    alike += (report.violation ? report.violation->monitor == expected
-                               : expected.empty() && report.outcome == sim::Outcome::kHolds)
-                 ? 1
-                 : 0;
+    holds += !report.violation && report.outcome == sim::Outcome::kHolds ? 1 : 0;
+    violates += report.violation && report.violation->monitor == expected ? 1 : 0;
   }
-  return 2 * alike > kSeeds;
+  return expected.empty() ? kSeeds - holds < kSeeds / 10 : violates >= kSeeds / 10;
 }
 
 TEST(RingBesideTempo, HasItsOutcomes) {

@@ -74,7 +74,8 @@ Answer ReadAnswer(Api api, const http::Message& response) {
     ReadValue(api, in, take);
   }
   if (in.ok() && !(response.body.empty() && MayBeCut(response))) return answer;
-  if (MayBeCut(response) && in.Rest().empty()) return {Answer::Kind::kFailure, "the body ended early"};
+  if (MayBeCut(response) && (response.body.empty() || response.body.starts_with('{')))
+    return {Answer::Kind::kFailure, "a body without a length, which is no whole JSON"};
   return {Answer::Kind::kUnreadable,
           absl::StrCat("the status 200 and no trace in the JSON of its API (",
                        Excerpt(std::string(in.status().message()), kShownOfBody), "): ", BeginningOf(response.body))};
