@@ -284,6 +284,7 @@ TEST(TypedScenarios, SetEveryField) {
                                 "cluster.threads.stall_time=1ms",
                                 "workload.test.command=sh",
                                 "run.first_start=true",
+                                "cluster.object_store.buckets=traces",
                                 "cluster.kernel.file_system=xfs",
                                 "cluster.kernel.listing=sorted",
                                 "cluster.kernel.tcp_splits=1%",
