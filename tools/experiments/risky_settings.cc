@@ -155,14 +155,18 @@ class RiskFinder {
     look_at(&sim::LinkPlan::bandwidth, ".bandwidth may be too low for this load");
   }
 
-  // A still shorter timeout is a caveat.
+  // For the rules of service, a timeout below the time of a request is a caveat.
   void LookAtClients() {
     const core::Duration request = RequestAmong(plan_.workload.clients, plan_, NeedsOf(plan_));
     const core::Duration timeout = plan_.workload.timeout;
-    if (timeout < request || timeout >= std::min(request * 3 / 2, sim::RequestOf(plan_).longest)) return;
-    risks_.push_back({invariants::NamesWithAny(invariants::kOfService),
-                      "many requests take longer than workload.timeout",
-                      OnPlan([request](sim::Plan& plan) { plan.workload.timeout = kAmple * request; })});
+    const Cure cure = OnPlan([request](sim::Plan& plan) { plan.workload.timeout = kAmple * request; });
+    // Clients that get no answer keep asking after the faults, and a protocol's load may end its leaders' terms.
+    if (timeout < request)
+      return risks_.push_back(
+          {{"one-leader-followed"}, "clients keep asking, since workload.timeout is too short", cure});
+    if (timeout >= std::min(request * 3 / 2, sim::RequestOf(plan_).longest)) return;
+    risks_.push_back(
+        {invariants::NamesWithAny(invariants::kOfService), "many requests take longer than workload.timeout", cure});
   }
 
   // Exporters belong to the system under test, so their settings excuse nothing.
