@@ -162,8 +162,8 @@ class RiskFinder {
     const Cure cure = OnPlan([request](sim::Plan& plan) { plan.workload.timeout = kAmple * request; });
     // Clients that get no answer keep asking after the faults, and a protocol's load may end its leaders' terms.
     if (timeout < request)
-      return risks_.push_back(
-          {{"one-leader-followed"}, "clients keep asking, since workload.timeout is too short", cure});
+      return risks_.push_back({invariants::NamesWithAny(invariants::kOfHealedCore),
+                               "clients keep asking, since workload.timeout is too short", cure});
     if (timeout >= std::min(request * 3 / 2, sim::RequestOf(plan_).longest)) return;
     risks_.push_back(
         {invariants::NamesWithAny(invariants::kOfService), "many requests take longer than workload.timeout", cure});
