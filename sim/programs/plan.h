@@ -131,9 +131,9 @@ struct ProgramsPlan {
   core::Duration date = kUsualDate;            // of the run's beginning, since 1970
   std::vector<std::string> root_paths{};       // the real folders and archives of the roots that its nodes may have
   bool is_control = false;                     // another run asks how this one goes, so it asks no further one
-  std::shared_ptr<const FactsPlan> facts{};    // null: no program announces any
   OwnServer own_server = OwnServer::kNone;
-  std::vector<std::string> buckets{};  // of the object store, at first
+  std::shared_ptr<const FactsPlan> facts{};  // null: no program announces any
+  std::vector<std::string> buckets{};        // of the object store, at first
 };
 
 // As MachineStep::watch_until: the healed cluster has served nobody for the time that `progress` gives it.
