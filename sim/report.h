@@ -213,6 +213,7 @@ struct TimelineOptions {
   bool differences = false;             // fill Timeline::Change::difference
   bool whole = false;                   // follow fields of any size, and cut no difference
   bool lines = true;                    // false: fill neither Report::recording nor Timeline::Event::lines
+  bool outputs = false;                 // fill Timeline::writes and Timeline::timers, from `fields_from_event` on
 };
 
 struct Breakpoint;  // see observers/breakpoint.h

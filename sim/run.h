@@ -30,6 +30,7 @@
 #include "protocols/core/likely.h"
 #include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
+#include "sim/observers/node_outputs.h"
 #include "sim/observers/trail.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -161,6 +162,7 @@ class Watched {
   virtual const StructType& node_type() const = 0;
   virtual const void* node(std::uint32_t number) const = 0;
   virtual std::string_view StateName(std::uint32_t number) const = 0;
+  [[nodiscard]] virtual NodeOutputs Outputs(std::uint32_t number, std::uint64_t first_record) const = 0;
   virtual void Start() = 0;
   // Runs at least one step: up to event number `last`, or until `broken()` changes. False: the plan has ended.
   virtual bool StepTo(std::uint64_t last) = 0;
@@ -210,6 +212,13 @@ class WatchedWorld final : public Watched {
   const void* node(std::uint32_t number) const override { return &world_.hosts()[number].node; }
   std::string_view StateName(std::uint32_t number) const override {
     return core::StateNameOf(world_.hosts()[number].node, world_.config(), core::NodeId{number});
+  }
+  [[nodiscard]] NodeOutputs Outputs(std::uint32_t number, std::uint64_t first_record) const override {
+    if constexpr (MachineNode<N>) {
+      return {};
+    } else {
+      return OutputsOf(world_.hosts()[number], world_.timers(number), first_record);
+    }
   }
   void Start() override { world_.Start(watcher_); }
   bool StepTo(std::uint64_t last) override {

@@ -202,6 +202,7 @@ class World : public Engine {
   }
 
   const std::vector<core::Host<N>>& hosts() const { return hosts_; }
+  [[nodiscard]] const Timers<typename N::Timer>& timers(std::uint32_t node) const { return timers_[node]; }
   const typename N::Config& config() const { return config_; }
   // How often nodes announced each kind of fact.
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const {

@@ -45,7 +45,7 @@ struct Config {
   static void ForEachParameter(F&& f) {
     f("pause", &Config::pause, "interval between anti-entropy exchanges");
     f("max_batch", &Config::max_batch, "maximum number of updates in one message");
-    f("rumours", &Config::rumours, "number of peers that a new update is forwarded to immediately; none: no rumours");
+    f("rumours", &Config::rumours, "the fanout: how many peers a new update is forwarded to at once; none: no rumours");
     convergence::ForEachAntiEntropyParameter<Config>(f);
     convergence::ForEachReplicaParameter<Config>(f);
   }

@@ -27,7 +27,7 @@ const FaultKind crash{
     .targets = "any",
     .parameters = {{"keeps", Form::kWord, "random",
                     "which unsynced records survive: random (power failure, as set in cluster.disk), synced (power "
-                    "failure, none survives), all (process crash)",
+                    "failure, none survives), all (process crash, such as an OOM kill)",
                     "random|synced|all", "random|synced|all"},
                    kMailParameter},
     .begin = Begin,

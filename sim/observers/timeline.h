@@ -63,6 +63,19 @@ struct Timeline {
     std::string value;
     std::string difference{};  // from the previous value, if requested (difference.h); empty: both print the same
   };
+  // The node has written this record to its journal.
+  struct Write {
+    std::uint64_t event = 0;
+    Endpoint node = 0;
+    std::string record;
+  };
+  // The node has set the timer, or its clock has moved it. Without a time, the timer was cancelled or has fired.
+  struct TimerChange {
+    std::uint64_t event = 0;
+    Endpoint node = 0;
+    std::string timer;
+    std::optional<core::Duration> due{};
+  };
   // A field that is itself a node, with the names of its types.
   struct InnerNode {
     std::string field;
@@ -106,6 +119,8 @@ struct Timeline {
   std::vector<Cut> cuts;
   std::vector<Request> requests;
   std::vector<InnerNode> inner_nodes{};
+  std::vector<Write> writes{};
+  std::vector<TimerChange> timers{};
 };
 
 // The text of a packet, delivered or not.

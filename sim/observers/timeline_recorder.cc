@@ -111,7 +111,8 @@ TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const Timeline
       led_(shape.nodes),
       states_(shape.nodes),
       known_(shape.nodes),
-      journals_(shape.nodes) {
+      journals_(shape.nodes),
+      outputs_(shape.nodes) {
   engine_.KeepPackets();
   // A picture limits its run to the known length.
   constexpr std::uint64_t kMostReserved = 2'100'000;
@@ -135,7 +136,9 @@ void TimelineRecorder::Note() {
   for (std::uint32_t node = first; node < last; ++node) {
     NoteState(node);
     NoteJournal(node);
-    if (event() >= timeline_.changes_from && watched_.crashed != node) NoteFields(node);
+    if (event() < timeline_.changes_from || watched_.crashed == node) continue;
+    NoteFields(node);
+    if (options_.outputs) NoteOutputs(node);
   }
   if (timeline_.events.back().kind == Timeline::Kind::kFault) {
     NoteFaults();
@@ -248,6 +251,22 @@ std::string TimelineRecorder::DifferenceTo(const std::string& text, KnownField& 
   known.text = text;
   if (difference.size() > kLongest && !options_.whole) return difference.substr(0, kLongest) + "...";
   return difference;
+}
+
+void TimelineRecorder::NoteOutputs(std::uint32_t node) {
+  NodeOutputs& before = outputs_[node];
+  const bool joins_late = event() > 0 && event() == timeline_.changes_from;
+  NodeOutputs now = watched_.Outputs(node, joins_late ? UINT64_MAX : before.written);
+  for (std::string& record : now.records) timeline_.writes.push_back({event(), node, std::move(record)});
+  for (const auto& [timer, due] : before.timers) {
+    if (std::ranges::count(now.timers, timer, &decltype(now.timers)::value_type::first) == 0)
+      timeline_.timers.push_back({event(), node, timer});
+  }
+  for (const auto& set : now.timers) {
+    if (std::ranges::count(before.timers, set) == 0)
+      timeline_.timers.push_back({event(), node, set.first, set.second.time_since_epoch()});
+  }
+  before = std::move(now);
 }
 
 void TimelineRecorder::NoteFaults() {

@@ -50,6 +50,7 @@ class TimelineRecorder {
   void NoteFields(std::uint32_t node);
   void NoteField(std::uint32_t node, std::uint32_t field, const void* place);
   std::string DifferenceTo(const std::string& text, KnownField& known) const;
+  void NoteOutputs(std::uint32_t node);
   void NoteFaults();
   void NoteCuts();
   void NoteRequests();
@@ -70,6 +71,7 @@ class TimelineRecorder {
   std::vector<std::size_t> last_request_;               // by client: its index in Timeline::requests
   RequestCounts requests_;
   std::vector<KnownJournal> journals_;  // by node
+  std::vector<NodeOutputs> outputs_;    // likewise
 };
 
 }  // namespace sim::internal
