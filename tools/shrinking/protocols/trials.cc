@@ -2,7 +2,6 @@
 
 #include <algorithm>
 
-#include "invariants/traits.h"
 #include "protocols/core/failed_check.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/node_crash.h"
@@ -13,26 +12,6 @@ namespace tools::trials {
 namespace {
 
 constexpr std::size_t kMostTrialsPerJob = 16;
-
-absl::StatusOr<sim::Report> RunWithoutFaults(SeedFile file, std::uint64_t most) {
-  file.clear_windows();
-  file.mutable_scenario()->clear_faults();
-  return RunFile(std::move(file), most);
-}
-
-// Any correct pipeline loses spans once it is small enough for its load. That would not explain a loss by a fault.
-bool IsLossByFaults(const ShrinkOutcome& outcome) {
-  if (!invariants::HasTraits(outcome.monitor, invariants::kOfLosses)) return false;
-  const SeedFile& file = outcome.first.file;
-  return !file.windows().empty() && !Violates(RunWithoutFaults(file, UINT64_MAX), outcome.monitor);
-}
-
-StopFlaws FlawsOfOriginal(const SeedFile& file) {
-  constexpr StopFlaws kAny{true, true, true};
-  if (file.scenario().traces().tiers().empty()) return kAny;
-  const absl::StatusOr<sim::Report> report = RunFile(file, UINT64_MAX);
-  return report.ok() ? StopFlawsOf(*report) : kAny;
-}
 
 }  // namespace
 
@@ -75,10 +54,7 @@ std::uint64_t Cost(const Shrunk& version) {
 }
 
 Runner::Runner(const ShrinkOptions& options, ShrinkOutcome& outcome)
-    : Driver(options, outcome, kMostTrialsPerJob),
-      wanted_(outcome),
-      needs_faults_(IsLossByFaults(outcome)),
-      allowed_flaws_(FlawsOfOriginal(outcome.first.file)) {}
+    : Driver(options, outcome, kMostTrialsPerJob), wanted_(outcome), same_bug_(outcome, options.max_events) {}
 
 std::optional<std::pair<std::size_t, Shrunk>> Runner::First(std::size_t count, const Make& make, std::uint64_t most,
                                                             const Accept& accept) {
@@ -114,13 +90,9 @@ Runner::Trial Runner::Try(const Make& make, std::size_t index, std::uint64_t mos
   std::uint64_t events = report->events + sim::ExtraCostOf(*report);
   if (!Violates(*report, wanted_.monitor)) return {events};
   if (wanted_.failure && !FailsSameCheck(*wanted_.failure, FailureOf(*report))) return {events};
-  if (StopFlawsOf(*report).Exceeds(allowed_flaws_)) return {events};
-  if (needs_faults_) {
-    const absl::StatusOr<sim::Report> calm = RunWithoutFaults(make(index), 2 * most);  // a fault may save events
-    if (calm.ok()) events += calm->events;
-    if (Violates(calm, wanted_.monitor)) return {events};
-  }
-  return {events, Shrunk{make(index), report->violation->event, report->violation->time}};
+  Shrunk version{make(index), report->violation->event, report->violation->time};
+  if (!same_bug_.IsKeptBy(version.file, *report, most, events)) return {events};
+  return {events, std::move(version)};
 }
 
 }  // namespace tools::trials

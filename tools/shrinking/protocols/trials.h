@@ -8,8 +8,8 @@
 #include <vector>
 
 #include "tools/findings/recurrence.h"
-#include "tools/findings/stop_flaws.h"
 #include "tools/shrinking/driver.h"
+#include "tools/shrinking/protocols/same_bug.h"
 #include "tools/shrinking/shrinker.h"
 
 namespace tools::trials {
@@ -51,8 +51,7 @@ class Runner : public Driver {
   [[nodiscard]] Trial Try(const Make& make, std::size_t index, std::uint64_t most) const;
 
   const ShrinkOutcome& wanted_;
-  const bool needs_faults_;  // a version must hold without its faults
-  const StopFlaws allowed_flaws_;
+  const SameBug same_bug_;
 };
 
 }  // namespace tools::trials
