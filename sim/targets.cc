@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "protocols/core/nearest.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/quorum.h"
 
@@ -224,6 +225,26 @@ void AddAnother(std::string_view target, FaultScope& scope) {
   target == kAnyZone ? AddZoneOf(node, scope) : Add(node, scope);
 }
 
+// The scenario's own names come first, with or without the right prefix: "gateway/2", "region:eu", "node2".
+std::string NearestTarget(std::string_view target, std::uint32_t members, const std::vector<RegionPlan>& regions,
+                          const std::vector<TierPlan>& tiers) {
+  const auto offer = [](const std::string& meant) { return "; did you mean \"" + meant + "\"?"; };
+  const std::string name(target.substr(target.find(':') + 1));
+  if (const std::string tier = std::string(kTier) + name; !TierNodes(tier, tiers).empty()) return offer(tier);
+  if (std::ranges::count(regions, name, &RegionPlan::name) > 0) return offer(std::string(kZone) + name);
+  const std::string node = "n" + name.substr(name.find_last_not_of("0123456789") + 1);
+  if (NodeNumber(node) >= 0 && NodeNumber(node) < static_cast<int>(members) &&
+      (target.starts_with('n') || node == "n" + name))
+    return offer(node);
+  std::vector<std::string> known;
+  for (const TierPlan& tier : tiers) known.push_back(std::string(kTier) + tier.name);
+  for (const RegionPlan& region : regions) known.push_back(std::string(kZone) + region.name);
+  for (const RoleTarget& role : kRoleTargets) known.emplace_back(role.target.name);
+  const std::string_view nearest = core::Nearest(target, known);
+  // "non_leader" contains a role, and means another.
+  return !nearest.empty() && core::EditDistance(target, nearest) <= 2 ? offer(std::string(nearest)) : "";
+}
+
 }  // namespace
 
 std::vector<Target> Targets() {
@@ -256,13 +277,16 @@ absl::Status CheckTarget(std::string_view target, std::uint32_t members, const s
     if (std::any_of(regions.begin(), regions.end(), [&](const RegionPlan& r) { return r.name == name; })) {
       return absl::OkStatus();
     }
-    return absl::InvalidArgumentError(
-        absl::StrCat("no region \"", std::string(name), "\" in this cluster, for the target ", std::string(target)));
+    return absl::InvalidArgumentError(absl::StrCat("no region \"", std::string(name),
+                                                   "\" in this cluster, for the target ", std::string(target),
+                                                   NearestTarget(target, members, regions, tiers)));
   }
   if (target.find_first_of(" ,;") != target.npos) {
     return absl::InvalidArgumentError(absl::StrCat("no target \"", std::string(target),
                                                    "\": give each by itself, as in targets: \"n2\" targets: \"n3\""));
   }
+  if (const std::string nearest = NearestTarget(target, members, regions, tiers); !nearest.empty())
+    return absl::InvalidArgumentError(absl::StrCat("no target \"", std::string(target), "\"", nearest));
   std::string words;
   for (const RoleTarget& role : kRoleTargets) absl::StrAppend(&words, std::string(role.target.name), ", ");
   return absl::InvalidArgumentError(absl::StrCat(

@@ -12,6 +12,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/nearest.h"
+#include "protocols/core/params.h"
 #include "scenarios/embedded.h"
 #include "scenarios/format/meaning.h"
 #include "scenarios/format/text.h"
@@ -130,11 +131,25 @@ std::string Commented(const std::string& code, const std::string& comment) {
 
 ParametersOfProtocol parameters_of_protocol = nullptr;
 
+// The form of a value, as far as its text shows.
+enum class Form : std::uint8_t { kUnknown, kBlock, kFlag, kCount, kShare, kDuration };
+
+Form FormOf(std::string_view value) {
+  if (value.size() > 1 && value.front() == '"') value = value.substr(1, value.size() - 2);
+  if (value.starts_with('{')) return Form::kBlock;
+  if (value == "true" || value == "false") return Form::kFlag;
+  if (core::ParseCount(value).ok()) return Form::kCount;
+  if (value.ends_with('%')) return Form::kShare;
+  return core::ParseBetween(value).ok() ? Form::kDuration : Form::kUnknown;
+}
+
 // A name that the user may have meant.
 struct Offer {
   Described candidate;
   std::string text;     // for "did you mean"; a field of the block itself is in quotes
   Described meaning{};  // as the user would type it, with its description
+  Form form = Form::kUnknown;
+  bool is_own = false;  // a field of the block itself, or a parameter of its fault
 };
 
 Described MeaningOf(const FieldEntry& entry, const std::string& name) {
@@ -162,7 +177,9 @@ void OfferFields(const std::string& block, std::string_view guess, std::vector<O
     const bool is_foreign = !block.empty() && !entry.path.starts_with(block.substr(0, block.find('.')));
     offers.push_back({{name, entry.description, around, bonus, !is_own, is_foreign && DepthOf(entry.path) > 1},
                       is_own ? "\"" + name + "\"" : entry.path,
-                      MeaningOf(entry, is_own ? name : entry.path)});
+                      MeaningOf(entry, is_own ? name : entry.path),
+                      entry.field->message_type() != nullptr ? Form::kBlock : FormOf(entry.value),
+                      is_own});
     if (!is_own && IsOfPrograms(entry.path)) offers.back().meaning.description.insert(0, "only for programs: ");
   }
 }
@@ -188,7 +205,9 @@ std::vector<Offer> ParametersOf(const Message& message, std::string_view guess) 
       const std::string key(parameter.name), help(parameter.help), begin = "params { key: \"" + key + "\" value: ";
       offers.push_back({{key, help, "", key == guess ? 2 * kOwn : kOwn - kPerLevel},
                         begin + "... }",
-                        {absl::StrCat(begin, "\"", std::string(parameter.fallback), "\" }"), help}});
+                        {absl::StrCat(begin, "\"", std::string(parameter.fallback), "\" }"), help},
+                        FormOf(parameter.fallback),
+                        true});
     }
   }
   return offers;
@@ -223,7 +242,8 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
       const std::string begin = "config { key: \"" + parameter.name + "\" value: ";
       offers.push_back({{parameter.name, parameter.description, "", kOwn - kPerLevel, true},
                         begin + "... }",
-                        {begin + "\"" + parameter.context + "\" }", parameter.description}});
+                        {begin + "\"" + parameter.context + "\" }", parameter.description},
+                        FormOf(parameter.context)});
     }
     if (!parameters.empty()) return offers;
   }
@@ -234,18 +254,74 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
   return offers;
 }
 
-std::vector<Offer> SeekMeant(const Message& message, const std::string& block, std::string_view name,
-                             const std::vector<std::string>& names) {
+std::vector<Offer> Closest(std::string_view name, const std::vector<Offer>& offers, std::size_t most) {
+  std::vector<Described> candidates(offers.size());
+  std::ranges::transform(offers, candidates.begin(), &Offer::candidate);
+  std::vector<Offer> closest;
+  for (const std::size_t place : ClosestInMeaning(name, candidates, most)) closest.push_back(offers[place]);
+  return closest;
+}
+
+// A name of the block itself that takes such a value comes first, even if only its description resembles the guess.
+// A name in an inner block that is spelled like the guess is likelier still.
+std::vector<Offer> ChooseAmong(const std::vector<Offer>& offers, const std::string& block, std::string_view name,
+                               Form form) {
   constexpr std::size_t kMostOffered = 3;
+  std::vector<Offer> fitting, own;
+  for (const Offer& offer : offers) {
+    if (form != Form::kUnknown && offer.form != Form::kUnknown && offer.form != form && offer.candidate.name != name)
+      continue;
+    fitting.push_back(offer);
+    if (offer.is_own && offer.form == form && form != Form::kUnknown && form != Form::kBlock)
+      own.emplace_back(offer).candidate.is_at_hand = true;
+  }
+  std::vector<Offer> meant = Closest(name, fitting, kMostOffered);
+  const auto is_near = [&](const Offer& offer) {
+    return offer.is_own ||
+           (offer.candidate.name == name && (offer.text.starts_with(block) || offer.text.starts_with("config")));
+  };
+  if (std::ranges::none_of(meant, is_near)) {
+    const std::vector<Offer> near = Closest(name, own, 1);
+    if (!near.empty() && block == "faults") meant.clear();
+    meant.insert(meant.begin(), near.begin(), near.end());
+    meant.resize(std::min(meant.size(), kMostOffered));
+  }
+  return meant.empty() ? Closest(name, offers, kMostOffered) : meant;
+}
+
+// The first field of an unknown block shows which block is meant: `collectors { queue_size: 5 }`. Of the blocks that
+// have it, those are offered whose descriptions resemble the guess. Empty: an offer so far has that field itself.
+std::vector<Offer> ByInnerField(const std::vector<Offer>& meant, const std::string& block, std::string_view name,
+                                std::string_view inner) {
+  constexpr std::size_t kMostOffered = 2;
+  std::vector<Offer> offers;
+  for (const FieldEntry& entry : AllFields()) {
+    if (entry.field->name() != inner || !entry.path.starts_with(block)) continue;
+    const std::string around = BlockOf(entry.path);
+    const auto is_its_block = [&](const Offer& offer) {
+      return offer.is_own ? around == (block.empty() ? "" : block + ".") + offer.candidate.name : offer.text == around;
+    };
+    if (std::ranges::any_of(meant, is_its_block)) return {};
+    Offer& offer = offers.emplace_back(
+        Offer{{.name = around, .is_remote = true, .is_at_hand = true}, entry.path, MeaningOf(entry, entry.path)});
+    for (const FieldEntry& outer : AllFields()) {
+      if (entry.path.starts_with(outer.path + ".")) offer.candidate.description += " " + outer.description;
+    }
+  }
+  return Closest(name, offers, kMostOffered);
+}
+
+std::vector<Offer> SeekMeant(const Message& message, const std::string& block, std::string_view name,
+                             std::string_view value, const std::vector<std::string>& names) {
   const std::string nearest(core::Nearest(name, names));
   const bool is_field =
       std::ranges::any_of(AllFields(), [name](const FieldEntry& entry) { return entry.field->name() == name; });
   std::vector<Offer> meant;
   if (is_field || !IsTypo(name, nearest)) {
-    const std::vector<Offer> offers = OffersIn(message, block, name);
-    std::vector<Described> candidates(offers.size());
-    std::ranges::transform(offers, candidates.begin(), &Offer::candidate);
-    for (const std::size_t place : ClosestInMeaning(name, candidates, kMostOffered)) meant.push_back(offers[place]);
+    meant = ChooseAmong(OffersIn(message, block, name), block, name, FormOf(value));
+    const bool is_block = value.starts_with('{') && !is_field && IsOfScenario(*message.GetDescriptor(), block);
+    std::vector<Offer> inner = is_block ? ByInnerField(meant, block, name, value.substr(1)) : std::vector<Offer>{};
+    if (!inner.empty()) meant = std::move(inner);
   }
   if (meant.empty() && !nearest.empty()) meant.push_back({{nearest}, "\"" + nearest + "\""});
   return meant;
@@ -253,7 +329,7 @@ std::vector<Offer> SeekMeant(const Message& message, const std::string& block, s
 
 // The likely names, the best first. One misplaced brace makes many fields unknown, often with the same name.
 std::vector<Offer> MeantIn(const Message& message, const std::string& block, std::string_view name,
-                           const std::vector<std::string>& names) {
+                           std::string_view value, const std::vector<std::string>& names) {
   constexpr std::size_t kMostKept = 4096;
   thread_local std::map<std::vector<std::string>, std::vector<Offer>> known;
   if (known.size() > kMostKept) known.clear();
@@ -261,9 +337,10 @@ std::vector<Offer> MeantIn(const Message& message, const std::string& block, std
   const auto* const cluster = dynamic_cast<const faultline::scenarios::Cluster*>(&message);
   const auto [place, is_new] =
       known.try_emplace({std::string(message.GetTypeName()), block, std::string(name), absl::StrJoin(names, " "),
+                         value.starts_with('{') ? std::string(value) : absl::StrCat(static_cast<int>(FormOf(value))),
                          fault != nullptr ? fault->kind() : "",
                          cluster != nullptr && parameters_of_protocol != nullptr ? cluster->protocol() + "." : ""});
-  if (is_new) place->second = SeekMeant(message, block, name, names);
+  if (is_new) place->second = SeekMeant(message, block, name, value, names);
   return place->second;
 }
 
@@ -376,14 +453,14 @@ std::string FieldListing(const std::vector<FieldEntry>& fields) {
 }
 
 std::string UnknownFieldText(const google::protobuf::Message& message, std::string_view block, std::string_view name,
-                             const std::vector<std::string>& others) {
+                             const std::vector<std::string>& others, std::string_view value) {
   const google::protobuf::Descriptor& type = *message.GetDescriptor();
   const std::string plain = field_guide::PlainPath(block);
   const bool is_top = &type == faultline::scenarios::Scenario::descriptor();
   std::vector<std::string> names = FieldNames(type);
   const std::string fields = absl::StrJoin(names, ", ");
   names.insert(names.end(), others.begin(), others.end());
-  const std::vector<field_guide::Offer> meant = field_guide::MeantIn(message, plain, name, names);
+  const std::vector<field_guide::Offer> meant = field_guide::MeantIn(message, plain, name, value, names);
   const std::string choice =
       absl::StrJoin(meant, " or ", [](std::string* out, const field_guide::Offer& offer) { *out += offer.text; });
   const std::string problem = Printable(absl::StrCat(is_top          ? "the scenario"
@@ -399,10 +476,10 @@ std::string UnknownFieldText(const google::protobuf::Message& message, std::stri
 }
 
 const google::protobuf::FieldDescriptor* LikelyField(const google::protobuf::Message& message, std::string_view block,
-                                                     std::string_view name) {
+                                                     std::string_view name, std::string_view value) {
   const google::protobuf::Descriptor& type = *message.GetDescriptor();
   const std::vector<field_guide::Offer> meant =
-      field_guide::MeantIn(message, field_guide::PlainPath(block), name, FieldNames(type));
+      field_guide::MeantIn(message, field_guide::PlainPath(block), name, value, FieldNames(type));
   const auto is_own = [](const field_guide::Offer& offer) { return offer.text.starts_with('"'); };
   if (meant.empty() || !is_own(meant.front()) || std::ranges::count_if(meant, is_own) > 1) return nullptr;
   // A further word may change the meaning: `stop_at` is not `at`.

@@ -186,6 +186,7 @@ int PointsOf(const Guess& guess, const Described& candidate, StemCache& stems) {
     lacks_word |= own == 0;
     points += own;
   }
+  if (candidate.is_at_hand) return points;
   // A name from elsewhere must explain each word of the guess, unless it stands in the guess and is near at hand.
   const bool is_spelled = !candidate.is_foreign && candidate.bonus > 0 &&
                           std::ranges::any_of(name, [&](const std::string& part) { return guess.contains(part); });

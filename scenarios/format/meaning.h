@@ -18,6 +18,7 @@ struct Described {
   int bonus = 0;            // added to a match, for a candidate that is near at hand
   bool is_remote = false;   // it matches only if it accounts for every word of the guess
   bool is_foreign = false;  // of another subject: synonyms alone do not match it
+  bool is_at_hand = false;  // it is one of a few names that fit the place, so the least likeness matches it
 };
 
 // The places of at most `most` candidates that match, the best first. Those far behind the best are left out.

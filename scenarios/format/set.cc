@@ -141,7 +141,10 @@ absl::Status Descend(Message& message, const std::string& block, std::string_vie
   if (!step.ok()) return step.status();
   const Descriptor& type = *message.GetDescriptor();
   const FieldDescriptor* field = type.FindFieldByName(step->name);
-  if (field == nullptr) return absl::NotFoundError(UnknownFieldText(message, block, step->name, NamesIn(message)));
+  if (field == nullptr) {
+    return absl::NotFoundError(
+        UnknownFieldText(message, block, step->name, NamesIn(message), dot == std::string_view::npos ? value : ""));
+  }
   if (dot == std::string_view::npos) return SetValue(message, *field, *step, value);
   const std::string_view rest = path.substr(dot + 1);
   const std::string inner = block + step->name + ".";

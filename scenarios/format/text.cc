@@ -58,6 +58,8 @@ std::string At(const std::string& file, const Token& token) {
 }
 
 constexpr std::size_t kMostMistakes = 100;
+// In Locations::where, this stands before the name of a field that does not exist: "faults[0].?rate".
+constexpr const char* kUnknown = "?";
 
 // Parses text into the fields of a message. It records each error and continues with the probably intended value, so
 // that one mistake is not reported twice.
@@ -164,17 +166,20 @@ void TextReader::ReadField(Message& message, const std::string& prefix, const To
 
 // Reports an unknown field. Returns the probably intended field, if the following value fits it.
 const FieldDescriptor* TextReader::ReadUnknown(const Message& message, const std::string& prefix, const Token& name) {
-  const std::string problem = UnknownFieldText(message, prefix, name.text);
+  Tokens ahead = tokens_;
+  if (ahead.next().Is(':')) ahead.Take();
+  const bool block = ahead.next().Is('{') || ahead.next().Is('<');
+  std::string value(ahead.Take().text);
+  if (block) value = "{" + std::string(ahead.next().text);
+  locations_.where.emplace(absl::StrCat(prefix, kUnknown, std::string(name.text)), At(locations_.file, name));
+  const std::string problem = UnknownFieldText(message, prefix, name.text, {}, value);
   const std::size_t meanings = std::min(problem.find('\n'), problem.size());
   Mistake(name, std::string(name.text), problem.substr(0, meanings));
   if (meanings < problem.size() && explained_.insert(message.GetDescriptor()).second)
     mistakes_.back() += problem.substr(meanings);
-  const FieldDescriptor* field = LikelyField(message, prefix, name.text);
+  const FieldDescriptor* field = LikelyField(message, prefix, name.text, value);
   if (field == nullptr || (!field->is_repeated() && locations_.where.contains(absl::StrCat(prefix, field->name()))))
     return nullptr;
-  Tokens ahead = tokens_;
-  if (ahead.next().Is(':')) ahead.Take();
-  const bool block = ahead.next().Is('{') || ahead.next().Is('<');
   return block == (field->cpp_type() == FieldDescriptor::CPPTYPE_MESSAGE) ? field : nullptr;
 }
 
@@ -419,6 +424,16 @@ Problem ReadProblem(const std::string& file, const std::string& text) {
   return problem;
 }
 
+// A block with an unknown field may seem to lack another, and a guess at that field may get a wrong value.
+bool FollowsFromUnknownField(const Problem& problem, const Locations& locations) {
+  const std::size_t colon = problem.about.rfind(": ");
+  if (colon == std::string::npos) return false;
+  const std::string place = problem.about.substr(0, colon), block = problem.about.substr(colon + 2) + ".";
+  return std::ranges::any_of(locations.where, [&](const auto& field) {
+    return field.first.find(kUnknown) != std::string::npos && (field.first.starts_with(block) || field.second == place);
+  });
+}
+
 }  // namespace
 
 absl::Status Together(const Locations& locations, const std::vector<absl::Status>& parts) {
@@ -427,15 +442,17 @@ absl::Status Together(const Locations& locations, const std::vector<absl::Status
   for (const absl::Status& part : parts) {
     const std::size_t before = problems.size();
     const std::vector<std::string> lines = absl::StrSplit(std::string(part.message()), '\n', absl::SkipEmpty());
+    bool is_omitted = false;
     for (const std::string& line : lines) {
-      if (line.starts_with("  ") && problems.size() > before) {  // it continues an error
-        problems.back().text += "\n" + line;
+      if (line.starts_with("  ") && (is_omitted || problems.size() > before)) {  // it continues an error
+        if (!is_omitted) problems.back().text += "\n" + line;
         continue;
       }
       Problem problem = ReadProblem(Printable(locations.file), line);
       const auto known = problems.begin() + static_cast<std::ptrdiff_t>(before);
-      if (std::none_of(problems.begin(), known, [&](const Problem& p) { return p.about == problem.about; }))
-        problems.push_back(std::move(problem));
+      is_omitted = std::any_of(problems.begin(), known, [&](const Problem& p) { return p.about == problem.about; }) ||
+                   (before > 0 && FollowsFromUnknownField(problem, locations));
+      if (!is_omitted) problems.push_back(std::move(problem));
     }
   }
   if (problems.empty()) return absl::OkStatus();

@@ -41,7 +41,7 @@ absl::Status ParseText(std::string_view text, const std::string& file, google::p
                        Locations& locations);
 
 // Merges the errors of all parts, one per line, in file order. Omits an error about a field that an earlier part
-// already reported, because it is often a consequence of the first.
+// already reported, or about a block with an unknown field, because it is often a consequence of the first.
 absl::Status Together(const Locations& locations, const std::vector<absl::Status>& parts);
 
 // The field names of a message type.

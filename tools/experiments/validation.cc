@@ -13,6 +13,7 @@
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/text.h"
 #include "protocols/tracing/span_ref.h"
+#include "scenarios/format/field_guide.h"
 #include "scenarios/format/meaning.h"
 #include "scenarios/program_name.h"
 #include "sim/fault.h"
@@ -35,6 +36,30 @@ std::vector<scenarios::Described> DescribedBy(const std::vector<Entry>& entries,
   return described;
 }
 
+// What is no kind of fault may be a parameter of one, a field, or the subject of a shipped scenario.
+std::string OtherPlacesOf(const std::string& name, const std::vector<FaultEntry>& kinds) {
+  constexpr std::size_t kMostOfEach = 2;
+  std::vector<scenarios::Described> parameters, fields, shipped;
+  for (const FaultEntry& kind : kinds) {
+    for (const Parameter& one : kind.parameters)
+      parameters.push_back({one.name, one.help, absl::StrCat("the parameter ", one.name, " of the fault ", kind.name)});
+  }
+  for (const scenarios::FieldEntry& field : scenarios::AllFields())
+    fields.push_back({std::string(field.field->name()), field.description, "the field " + field.path});
+  for (const std::string& scenario : scenarios::ShippedScenarios())
+    shipped.push_back({scenario, "", absl::StrCat("`", scenarios::ProgramName(), " list ", scenario, "`")});
+  std::string text;
+  for (const auto* places : {&parameters, &fields, &shipped}) {
+    std::vector<scenarios::Described> bare = *places;
+    for (scenarios::Described& place : bare) place.context.clear();
+    for (const std::size_t best : scenarios::ClosestInMeaning(name, bare, kMostOfEach)) {
+      const scenarios::Described& place = (*places)[best];
+      absl::StrAppend(&text, "\n  see ", place.context, place.description.empty() ? "" : ": ", place.description);
+    }
+  }
+  return text;
+}
+
 // Collects errors: unknown names, each with the closest known name, and invalid values.
 class NameCheck {
  public:
@@ -54,14 +79,17 @@ class NameCheck {
               const std::vector<scenarios::Described>& known) {
     constexpr std::size_t kMostListed = 24;
     std::string choice = scenarios::DidYouMeanOneOf(name, known);
-    if (choice.empty() && !known.empty() && known.size() <= kMostListed) {
+    const bool lists_all = choice.empty() && !known.empty() && known.size() <= kMostListed;
+    if (lists_all) {
       choice = "; want one of " + absl::StrJoin(Names(known), ", ");
     } else if (choice.empty() && (what == "fault" || what == "invariant")) {
       choice = "; see `" + scenarios::ProgramName() + " list " + what + "s`";
     }
     const std::size_t earlier = problems_.size();
     Add(path, absl::NotFoundError("no " + what + " \"" + name + "\"" + choice));
-    if (problems_.size() > earlier) problems_.back() += scenarios::MeaningsOfClosest(name, known);
+    if (problems_.size() == earlier) return;
+    problems_.back() += lists_all && !known.front().description.empty() ? scenarios::MeaningLines(known)
+                                                                        : scenarios::MeaningsOfClosest(name, known);
   }
   // A guess such as "asymmetric_partition" or "leader_crash" may also name a parameter or a target.
   void RefuseKind(const std::string& path, const std::string& name, const std::vector<FaultEntry>& kinds) {
@@ -78,6 +106,7 @@ class NameCheck {
         parameters.push_back({"params { key: \"" + one.name + "\" value: \"" + one.fallback + "\" }", one.help});
       if (!parameters.empty()) text += "\n  " + kinds[best].name + " takes:" + scenarios::MeaningLines(parameters);
     }
+    if (scenarios::ClosestInMeaning(name, known, 1).empty()) text += OtherPlacesOf(name, kinds);
     for (const sim::Target& target : sim::Targets()) {
       if (absl::StrContains("_" + name + "_", "_" + std::string(target.name) + "_"))
         text += "\n  any kind is aimed with `targets: \"" + std::string(target.name) + "\"`";
