@@ -1,0 +1,14 @@
+// The steps of an earlier build, for `explain --baseline`: from its recording, or from a run of that program.
+#pragma once
+
+#include <string>
+
+#include "absl/status/statusor.h"
+#include "tools/explaining/step_recording.h"
+#include "tools/options.h"
+
+namespace tools {
+
+absl::StatusOr<StepRecording> LoadBaseline(const ExplainOptions& options);
+
+}  // namespace tools
