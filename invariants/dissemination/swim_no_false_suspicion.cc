@@ -74,7 +74,8 @@ struct SwimNoFalseSuspicion {
       const core::TrueTime since = LinkedSince(health, by, member);
       if (since > at - probe) continue;
       return Ruling::Broken(by, " accused ", member, " at ", InMilliseconds(at.time_since_epoch()),
-                            ", although no fault had affected either since ", InMilliseconds(since.time_since_epoch()));
+                            ", although no fault had affected either since ", InMilliseconds(since.time_since_epoch()))
+          .With({.cause_at = at.time_since_epoch()});
     }
     const auto judged = static_cast<std::uint32_t>(unjudged.size());
     unjudged.clear();

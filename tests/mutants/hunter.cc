@@ -13,9 +13,11 @@
 //
 //   hunt base=1 killed_by=election-safety scenario=swarm runs=14 seed=14 cpu_ms=310 what=n1 and n2 …
 //   cause base=1 found=yes faults=9>2 requests=214>1 nodes=7>3 clients=9>1 settings=31>4 events=18226>143 again=12 …
+//   proof base=1 lines=14 untold=entry 7
 //   story name=figure_8 outcome=fails what=line 12: …
 //
-// `again` is the number of 64 unrelated seeds with which the shrunk run violates the same invariant.
+// `again` is the number of 64 unrelated seeds with which the shrunk run violates the same invariant. `proof` is about
+// what `explain` tells of the finding, shrunk if it was: its number of lines, and what the verdict names and they lack.
 #include "tests/mutants/hunter.h"
 
 #include <sys/resource.h>
@@ -34,12 +36,16 @@
 #include <string_view>
 #include <vector>
 
+#include "absl/strings/str_join.h"
 #include "protocols/core/check.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/in_child.h"
 #include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
+#include "tools/explaining/explanation.h"
+#include "tools/explaining/verdict_names.h"
+#include "tools/shrinking/protocols/trials.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/support/exit_code.h"
 
@@ -66,7 +72,9 @@ struct Told {
   std::uint64_t cpu_ms = 0;  // at the start of the last run, or at the end
   char killer[64] = {};      // empty: the mutant survived
   char what[400] = {};
-  char steps[200] = {};  // the sizes before and after shrinking
+  char steps[200] = {};     // the sizes before and after shrinking
+  std::uint64_t lines = 0;  // of the story; 0: there is none
+  char untold[200] = {};
 };
 
 template <std::size_t kSize>
@@ -172,6 +180,19 @@ void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t b
   }
 }
 
+void CheckProof(const tools::Experiment& experiment, std::uint64_t seed, Told& told) {
+  const auto explanation = tools::Explain(experiment, seed, {.runs = 0, .steps = false, .in_words = true});
+  if (!explanation.ok() || !explanation->story) return Tell(told.untold, "the whole story");
+  const tools::story::Story& story = *explanation->story;
+  told.lines = story.Choose(story.most_explained).size();
+  Tell(told.untold, absl::StrJoin(tools::story::UntoldNames(story), ", "));
+}
+
+void PrintProof(std::uint64_t base, const Told& told) {
+  std::printf("proof base=%llu lines=%llu untold=%s\n", static_cast<unsigned long long>(base),
+              static_cast<unsigned long long>(told.lines), told.killer[0] != '\0' ? "the whole story" : told.untold);
+}
+
 void ShrinkCause(const tools::Experiment& experiment, std::uint64_t base, std::uint64_t seed, const Orders& orders);
 
 void Hunt(const std::vector<tools::Experiment>& experiments, std::uint64_t base, const Orders& orders) {
@@ -185,8 +206,10 @@ void Hunt(const std::vector<tools::Experiment>& experiments, std::uint64_t base,
               static_cast<unsigned long long>(base + last), static_cast<unsigned long long>(told.cpu_ms), told.what);
   const std::string killer = told.killer;
   const bool by_monitor = !survived && killer != "CHECK" && killer != "crash" && killer != "endless-run";
-  if (by_monitor && orders.shrink_events > 0)
-    ShrinkCause(experiments[last % experiments.size()], base, base + last, orders);
+  if (!by_monitor) return;
+  const tools::Experiment& experiment = experiments[last % experiments.size()];
+  if (orders.shrink_events > 0) return ShrinkCause(experiment, base, base + last, orders);
+  PrintProof(base, WhatIsToldBy([&](Told& notes) { CheckProof(experiment, base + last, notes); }));
 }
 
 // --- causes -----------------------------------------------------------------------
@@ -235,6 +258,9 @@ void ShrinkRun(const tools::Experiment& experiment, std::uint64_t seed, const Or
   std::string kinds;
   for (const auto& window : outcome->last.file.windows()) kinds += (kinds.empty() ? "" : " ") + window.kind();
   Tell(told.what, kinds);
+  std::uint64_t shrunk_seed = 0;
+  const auto shrunk = tools::trials::PrepareFile(outcome->last.file, shrunk_seed);
+  if (shrunk.ok()) CheckProof(*shrunk, shrunk_seed, told);
 }
 
 void ShrinkCause(const tools::Experiment& experiment, std::uint64_t base, std::uint64_t seed, const Orders& orders) {
@@ -246,6 +272,7 @@ void ShrinkCause(const tools::Experiment& experiment, std::uint64_t base, std::u
   std::printf("cause base=%llu found=%s %scpu_ms=%llu what=%s\n", static_cast<unsigned long long>(base),
               told.steps[0] != '\0' ? "yes" : "no", told.steps, static_cast<unsigned long long>(told.cpu_ms),
               told.what);
+  if (told.steps[0] != '\0') PrintProof(base, told);
 }
 
 // --- stories ----------------------------------------------------------------------

@@ -42,6 +42,7 @@ $1 == "hunt" {
     keep_sorted(runs + 0)
   }
 }
+$1 == "proof" && $4 != "untold=" { untold = substr($0, index($0, "untold=") + length("untold=")) }
 $1 == "story" { count(value(3) == "fails" ? "fail" : "pass", value(2)) }
 
 function remark() {
@@ -53,6 +54,7 @@ function remark() {
   if (told != "" && killed) return "WORK TO DO: a hunt killed the mutant, so remove `Told: " told "`"
   if (told != "" && !length_of["fail"]) return "WORK TO DO: no conversation detects the bug either"
   if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: add a harder scenario, a stricter invariant, or `Harmless:` with a reason"
+  if (untold != "") return "WORK TO DO: `explain` leaves out what the verdict names: " untold
   rank = killed || told != "" ? 2 : 1
   if (control) return "no bug is planted: " length_of["pass"] " stories pass"
   if (harmless != "") return harmless

@@ -17,11 +17,11 @@ constexpr std::size_t kDigitsOfAValue = 4;  // a shorter number is a count or a 
 bool IsPartOfValue(char c) { return absl::ascii_isalnum(c) || c == '#' || c == '_' || c == '.'; }
 bool IsNumber(std::string_view text) { return !text.empty() && std::ranges::all_of(text, absl::ascii_isdigit); }
 
-// Splits the contents of the struct that opens at `open`. Sets `end` to its closing brace, if it has one.
+// Splits the contents of the struct or list that opens at `open`. Sets `end` to its closing bracket, if it has one.
 std::vector<std::string> FieldsAt(std::string_view text, std::size_t open, std::size_t& end) {
   std::vector<std::string> fields(1);
   int depth = 0;
-  for (end = open + 1; end < text.size() && (depth > 0 || text[end] != '}'); ++end) {
+  for (end = open + 1; end < text.size() && (depth > 0 || (text[end] != '}' && text[end] != ']')); ++end) {
     if (text[end] == '{' || text[end] == '[') ++depth;
     if (text[end] == '}' || text[end] == ']') --depth;
     if (text[end] == ' ' && depth == 0) {
@@ -31,6 +31,13 @@ std::vector<std::string> FieldsAt(std::string_view text, std::size_t open, std::
     }
   }
   return fields;
+}
+
+bool IsDecisive(const std::string& field, const std::vector<std::string>& decisive) {
+  for (std::size_t at = 0; at < field.size(); ++at) {
+    if (DecisiveValueAt(field, at, decisive) > 0) return true;
+  }
+  return false;
 }
 
 // Each step returns the shorter field, which is empty if it is left out.
@@ -73,6 +80,34 @@ std::size_t DecisiveValueAt(std::string_view text, std::size_t at, const std::ve
   return std::ranges::count(decisive, text.substr(at, end - at)) > 0 ? end - at : 0;
 }
 
+std::vector<std::string> FieldsIn(std::string_view text) {
+  const std::size_t open = text.find('{');
+  std::size_t end = 0;
+  return open == std::string_view::npos ? std::vector<std::string>{} : brief_messages::FieldsAt(text, open, end);
+}
+
+std::string WithShortLists(std::string_view text, const std::vector<std::string>& decisive) {
+  constexpr std::size_t kShortList = 80;  // bytes
+  std::string shorter;
+  for (std::size_t open = text.find('['); open != std::string_view::npos; open = text.find('[')) {
+    std::size_t end = 0;
+    const std::vector<std::string> elements = brief_messages::FieldsAt(text, open, end);
+    if (end == text.size()) break;
+    std::vector<std::string> kept;
+    for (std::size_t i = 0; i < elements.size(); ++i) {
+      const bool stays = i == 0 || i + 1 == elements.size() || end - open <= kShortList;
+      if (stays || brief_messages::IsDecisive(elements[i], decisive)) {
+        kept.push_back(elements[i]);
+      } else if (kept.back() != "…") {
+        kept.emplace_back("…");
+      }
+    }
+    shorter.append(text.substr(0, open + 1)).append(absl::StrJoin(kept, " "));
+    text.remove_prefix(end);
+  }
+  return shorter.append(text);
+}
+
 std::string WithFewerFields(std::string_view text, const std::vector<std::string>& decisive, std::size_t room) {
   namespace own = brief_messages;
   const std::size_t open = text.find('{');
@@ -80,16 +115,10 @@ std::string WithFewerFields(std::string_view text, const std::vector<std::string
   std::size_t end = 0;
   std::vector<std::string> fields = own::FieldsAt(text, open, end);
   if (end == text.size()) return std::string(text);
-  const auto is_decisive = [&](const std::string& field) {
-    for (std::size_t at = 0; at < field.size(); ++at) {
-      if (DecisiveValueAt(field, at, decisive) > 0) return true;
-    }
-    return false;
-  };
   std::string brief(text);
   for (const auto step : std::array{own::UnlessEmpty, own::WithoutContents, own::UnlessZero, own::UnlessValue}) {
     for (std::size_t i = fields.size(); i-- > 0 && brief.size() > room;) {
-      if (is_decisive(fields[i])) continue;
+      if (own::IsDecisive(fields[i], decisive)) continue;
       fields[i] = step(fields[i]);
       std::vector<std::string> kept = fields;
       if (std::erase(kept, "") > 0) kept.emplace_back("…");

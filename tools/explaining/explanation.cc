@@ -17,6 +17,7 @@
 #include "tools/explaining/cause_words.h"
 #include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/folding.h"
+#include "tools/explaining/mistake.h"
 #include "tools/explaining/protocol_story.h"
 #include "tools/explaining/released_recordings.h"
 #include "tools/explaining/story.h"
@@ -47,21 +48,6 @@ constexpr std::size_t kFew = 30;  // events: a causal past this small is shown i
 // Following the nodes' fields is expensive, and only the last steps of a long run are shown.
 constexpr std::uint64_t kMostEventsWithChanges = story::kEventsWithSteps;
 
-// Some invariants report an early mistake only at the end of the run, and give its time and node. Empty for any other.
-std::vector<std::uint64_t> EventsOfMistake(const Experiment& experiment, std::uint64_t seed,
-                                           const core::Details& details) {
-  std::vector<std::uint64_t> events;
-  if (!details.cause_at || details.nodes.empty()) return events;
-  const absl::StatusOr<sim::Report> report =
-      Run(experiment, {.seed = seed, .causes = true, .extras = {.seeks_causes = false}});
-  for (std::size_t i = 0; report.ok() && i < report->causes.size(); ++i) {
-    const sim::Cause& cause = report->causes[i];
-    if (cause.time == details.cause_at && std::ranges::count(cause.places, core::Number(details.nodes.front())) > 0)
-      events.push_back(i + 1);
-  }
-  return events;
-}
-
 class Explainer {
  public:
   Explainer(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how)
@@ -81,7 +67,7 @@ class Explainer {
       asked_ = story::SubjectOfQuestion(told_.report, question_);
       if (!asked_) return absl::NotFoundError("no call or export of this run has that span or trace");
     }
-    last_ = LastEventOf(told_.report);
+    told_.last_event = last_ = LastEventOf(told_.report);
     if (!told_.report.timeline) untimed_ = EntriesOfRecording(told_.report);
     if (const auto& timeline = told_.report.timeline; timeline && !timeline->events.empty() && tell_ == nullptr)
       told_.start_lines = timeline->events.front().entries.size() - 1;  // without "the run starts"
@@ -116,10 +102,15 @@ class Explainer {
   }
 
   // The story of an early mistake ends there.
-  void FindCauseEvent(const sim::Violation& violation) {
-    const std::vector<std::uint64_t> events = EventsOfMistake(Limited(how_.max_events), seed_, violation.details);
-    told_.event_to_debug = events.empty() ? violation.event : events.front();
-    if (!events.empty()) cause_event_ = events.back();
+  void FindCauseEvent(sim::Violation& violation) {
+    const std::optional<Mistake> mistake = FindMistake(Limited(how_.max_events), seed_, violation);
+    told_.event_to_debug = mistake ? mistake->first_event : violation.event;
+    if (!mistake) return;
+    cause_event_ = mistake->last_event;
+    violation.details.cause_at = mistake->time;
+    std::vector<core::NodeId>& nodes = violation.details.nodes = NodesOf(violation);
+    std::erase(nodes, mistake->node);
+    nodes.insert(nodes.begin(), mistake->node);
   }
 
   // Visits the entries of the events in [first, end). As in a recording, event 1 has those of the start too.
@@ -158,10 +149,12 @@ class Explainer {
     return report;
   }
 
-  // Only the first run has looked for likely causes, and for the name of a span.
+  // Only the first run has looked for likely causes, for the mistake, and for the name of a span.
   static void KeepExplanation(const sim::Report& first, sim::Report& report) {
-    if (report.violation && first.violation && report.violation->monitor == first.violation->monitor)
-      report.violation->explanation = first.violation->explanation;
+    if (!report.violation || !first.violation || report.violation->monitor != first.violation->monitor) return;
+    report.violation->explanation = first.violation->explanation;
+    report.violation->details.cause_at = first.violation->details.cause_at;
+    report.violation->details.nodes = first.violation->details.nodes;
   }
 
   // A first run finds the story's subject and its end. The timeline follows fields backwards from that end.
@@ -184,7 +177,7 @@ class Explainer {
     const bool tells_effects = how_.effects && (first->violation || !question_.empty());
     if ((how_.steps || tells_effects) && question_.events.size() < 2 && !question_.is_about_spans()) {
       timeline = FieldsFrom(how_.all ? 0 : last - std::min(last, kMostEventsWithChanges));
-      timeline.differences = true;
+      timeline.differences = timeline.outputs = true;
       timeline.whole = how_.all;
     }
     const auto record = [&](invariants::Monitor* observer) { return Record(limit, timeline, observer); };
@@ -441,8 +434,8 @@ absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t 
 }
 
 std::uint64_t EventToDebug(const Experiment& experiment, const sim::Report& report) {
-  const std::vector<std::uint64_t> events = EventsOfMistake(experiment, report.seed, report.violation->details);
-  return events.empty() ? report.violation->event : events.front();
+  const std::optional<Mistake> mistake = FindMistake(experiment, report.seed, *report.violation);
+  return mistake ? mistake->first_event : report.violation->event;
 }
 
 std::optional<consistency::Counterexample> SeenByClients(const std::string& monitor,

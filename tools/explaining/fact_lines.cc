@@ -17,6 +17,7 @@
 #include "tools/explaining/announced_lines.h"
 #include "tools/explaining/collector_steps.h"
 #include "tools/explaining/protocol_story.h"
+#include "tools/explaining/verdict_names.h"
 
 namespace tools::story {
 namespace fact_lines {
@@ -28,8 +29,12 @@ namespace f = facts;
 
 // Equal values of one type give one topic.
 template <class T>
+Topic TopicOfText(const std::string& text) {
+  return core::FingerprintOf(std::pair(core::TypeName<T>(), text)).high;
+}
+template <class T>
 Topic About(const T& value) {
-  return core::FingerprintOf(std::pair(core::TypeName<T>(), core::Text(value))).high;
+  return TopicOfText<T>(core::Text(value));
 }
 struct Key {
   std::uint64_t number;
@@ -100,7 +105,8 @@ Line Say(const Announcer& /*by*/, const f::LogRecovered& x) {
   return x.base.value == 0 ? Line{} : Says("begins its log after " + EntryAt(x.base), x.base);
 }
 Line Say(const Announcer& by, const f::MatchAdvanced& x) {
-  return Says("knows that " + Whom(x.follower, by.node) + " has its log up to " + EntryAt(x.match), x.match);
+  const std::string next = x.follower == by.node ? "" : ", and will send it " + EntryAt(x.next) + " next";
+  return Says("knows that " + Whom(x.follower, by.node) + " has its log up to " + EntryAt(x.match) + next, x.match);
 }
 Line Say(const Announcer& by, const f::Committed& x) {
   return Says("commits up to " + EntryAt(x.index) + " in " + by.Term(x.epoch), x.index);
@@ -340,6 +346,7 @@ Line LineOfFact(Lane lane, const programs::Fact& fact) {
       fact);
 }
 
+Topic TopicOfRequest(const std::string& request) { return fact_lines::TopicOfText<core::RequestId>(request); }
 Topic TopicOf(core::Index index) { return fact_lines::About(index); }
 Topic TopicOf(core::Epoch epoch) { return fact_lines::About(epoch); }
 

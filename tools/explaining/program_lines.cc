@@ -11,6 +11,7 @@
 #include "sim/programs/report.h"
 #include "tools/explaining/announced_lines.h"
 #include "tools/explaining/line_reader.h"
+#include "tools/explaining/replica_states.h"
 #include "tools/explaining/wire_story.h"
 #include "tools/programs/messages.h"
 
@@ -64,6 +65,7 @@ class ProgramReader : LineReader {
     }
     if (const auto* invariant = report.violation ? invariants::Find(report.violation->monitor) : nullptr)
       violated_ = invariant->make();
+    if (report.violation && IsStall(*report.violation)) stall_ = &*report.violation;
     if (report.programs->traces) urls_ = report.programs->traces->urls;
     story().client_machines = report.programs->client_machines;
     story().nodes = timeline().nodes - story().client_machines;
@@ -76,6 +78,8 @@ class ProgramReader : LineReader {
       BeginEvent(number);
       AddNotes(number, timeline().events[number].time);
       for (const sim::Entry& entry : timeline().events[event()].entries) ReadEntry(entry);
+      if (stall_ != nullptr && stall_->event == number)
+        std::ranges::move(states_.LinesAt(*stall_, story()), std::back_inserter(story().lines));
     }
     AddNotes(UINT64_MAX, core::Duration::max());
     for (Line& line : story().lines) {
@@ -181,7 +185,15 @@ class ProgramReader : LineReader {
   }
 
   void ReadAnnounced(Lane lane, const programs::Fact& fact) {
+    states_.On(lane, fact, timeline().events[event()].time);
     Line worded = LineOfFact(lane, fact);
+    if (const auto* compacted = std::get_if<programs::LogCompacted>(&fact)) {
+      worded = {.kind = Kind::kFact,
+                .text = absl::StrCat("compacts its log up to entry ", compacted->index.value),
+                .detail = Detail::kCheckpoint,
+                .type = core::TypeName<programs::LogCompacted>(),
+                .topics = {TopicOf(compacted->index)}};
+    }
     if (const auto* taken = std::get_if<facts::IncarnationTaken>(&fact))
       worded = {.kind = Kind::kFact, .text = absl::StrCat("takes incarnation ", taken->incarnation.value)};
     if (worded.text.empty()) return;
@@ -317,7 +329,9 @@ class ProgramReader : LineReader {
 
   std::vector<std::string> stop_signals_;          // by member
   std::unique_ptr<invariants::Monitor> violated_;  // only to ask what it hears
-  std::set<Lane> leaders_;                         // by their own facts, until they enter another term
+  ReplicaStates states_;
+  const sim::Violation* stall_ = nullptr;
+  std::set<Lane> leaders_;  // by their own facts, until they enter another term
   std::vector<Line> notes_;
   std::vector<std::string> urls_;
   std::size_t note_ = 0, packet_ = 0;  // the first that are unread

@@ -23,6 +23,8 @@ constexpr Scores kEntries{99, 3};         // facts about the entries that the vi
 constexpr Scores kHeard{93, 6};           // each node's last facts that the violated invariant listens to
 constexpr Scores kTerms{90, 5};           // facts about the terms that the violation names
 constexpr Scores kEarlierEntries{85, 6};  // just before the named ones, where two logs may have parted
+constexpr Scores kCompactions{88, 8};     // each node's last, and its last snapshot
+constexpr Scores kFinalStates{97, 2};     // of a stall
 constexpr Scores kFaults{96, 12};         // and the ends of processes
 constexpr Scores kStalls{97, 2};          // that remain after shrinking
 constexpr Scores kLostProof{94, 16};      // lost writes during the proof, with their unfinished syncs
@@ -71,6 +73,7 @@ class ProgramRanker : Ranking {
   void RankAll() {
     FindFailure();
     RankAnnouncements();
+    Require(Latest([](const Line& line) { return line.detail == Detail::kFinalState; }), kFinalStates);
     RankRequests();
     RankFaults();
     Ranking::Award(Latest([](const Line& line) { return line.detail == Detail::kStall; }), kStalls);
@@ -111,6 +114,13 @@ class ProgramRanker : Ranking {
     });
     is_of_facts_ = !heard.empty();
     if (!is_of_facts_) return;
+    RequireVerdict(lines()[end() - 1].event);
+    std::set<std::pair<Lane, std::string_view>> compacted;
+    Award(Latest([&](const Line& line) {
+            return line.detail == Detail::kCheckpoint && Has(violation_, story().NameOf(line.lanes.front())) &&
+                   compacted.emplace(line.lanes.front(), line.type).second;
+          }),
+          kCompactions);
     const auto about = [&](const std::set<Topic>& topics) {
       std::set<std::pair<Lane, std::string_view>> said;
       Places places = Latest([&](const Line& line) {

@@ -28,15 +28,16 @@ constexpr Scores kLastChanges{87, 5};   // the steps that last changed each fiel
 constexpr Scores kCauses{79, 4};        // the steps behind the other chosen facts
 constexpr Scores kOwnSteps{83, 3};      // without a proof: the last steps of the blamed nodes
 constexpr Scores kInside{80, 4};        // the span's way within a collector
+constexpr Scores kBesideNamed{50, 12};  // in place of kHeard, if the verdict names such facts itself
 constexpr Scores kRelated{76, 6};       // facts about the same as those last facts
 constexpr Scores kLostPackets{82, 16};  // to or from a blamed node
-constexpr Scores kLeaders{88, 8};       // elected or deposed
+constexpr Scores kLeaders{90, 6};       // elected or deposed
 constexpr Scores kReplicas{70, 4};      // the span's copies within the cluster
 constexpr Scores kMessages{66, 4};      // the last of each type at each node
 constexpr Scores kService{60, 15};      // without a proof: the last requests
 constexpr Scores kOtherFaults{56, 10};
 constexpr int kEssential = 40;
-constexpr std::size_t kMostExtraLines = 8;
+constexpr std::size_t kMostExtraLines = 6;
 
 class FactRanker : Ranking {
  public:
@@ -45,13 +46,16 @@ class FactRanker : Ranking {
 
   void RankAll() {
     if (ending_.is_of_limit) return RankLimit();
+    if (ending_.is_violation) named_ = RequireVerdict(ending_.is_at_node ? ending_.event : UINT64_MAX);
     story().trace ? RankSpans() : RankFactsAndRequests();
     if (ending_.is_violation || ending_.is_asked_for) RankSteps();
+    Award(beside_named_, kBesideNamed);
     for (const std::size_t at : Latest([](const Line& line) { return line.rank > 0; })) Involve(at);
     RankFaults();
     if (ending_.is_violation || (story().trace && !blamed_.empty())) RankLostPackets();
     Places roles = Latest([](const Line& line) { return line.kind == Kind::kRole; });
     if (story().trace) std::erase_if(roles, [&](std::size_t at) { return !IsNear(at); });
+    Prefer(roles, [&](const Line& line) { return !story().trace && line.detail == Detail::kLeads && IsSuspect(line); });
     Award(roles, story().trace ? Scores{kEssential, kLeaders.step} : kLeaders);
     if (ending_.is_violation) RankCheckpoints();
     for (Line& line : lines()) {
@@ -127,15 +131,17 @@ class FactRanker : Ranking {
   void RankFactsAndRequests() {
     Places proof = FindProof();
     if (ending_.is_asked_for) proof = Latest([&](const Line& line) { return line.event == ending_.event; });
-    Award(proof, kProof);
+    Require(proof, kProof);
     for (const std::size_t at : Latest([](const Line& line) { return line.kind == Kind::kRequest && line.sequel; })) {
       if (lines()[*lines()[at].sequel].proves && !std::exchange(lines()[at].proves, true)) Award({at}, kProof);
     }
     Award(About(proof), kSameTopic);
     const Places heard = LastHeard();
-    Award(heard, kHeard);
-    constexpr std::size_t kFollowed = 3;
-    Award(About({heard.begin(), heard.begin() + static_cast<std::ptrdiff_t>(std::min(heard.size(), kFollowed))}),
+    const bool names_facts = std::ranges::count_if(named_, [&](std::size_t at) { return lines()[at].is_heard; }) > 1;
+    if (names_facts) beside_named_ = heard;
+    if (!names_facts) Award(heard, kHeard);
+    const std::size_t followed = names_facts ? 0 : 3;
+    Award(About({heard.begin(), heard.begin() + static_cast<std::ptrdiff_t>(std::min(heard.size(), followed))}),
           kRelated);
     if (proof.empty() && ending_.is_violation)
       Award(Latest([](const Line& line) { return line.kind == Kind::kRequest; }), kService);
@@ -188,8 +194,10 @@ class FactRanker : Ranking {
       return line.event == ending_.event && !suspects_.empty() && IsSuspect(line);
     });
     Award(ChainTo(last), kChain);
+    if (!last.empty() && !story().trace) lines()[last.front()].tells_effects = true;
+    has_proof_ = !proof.empty();
     if (!proof.empty() && !last.empty()) Award(QuorumOf(last.front()), kQuorum);
-    if (proof.empty() && ending_.is_violation) RankStuckNodes();
+    if (ending_.is_stall || (proof.empty() && ending_.is_violation)) RankStuckNodes();
     Award(LastChanges(last), kLastChanges);
     Award(CausesOf(facts), story().trace ? kChain : kCauses);
     if (!story().trace)
@@ -217,7 +225,11 @@ class FactRanker : Ranking {
   }
 
   [[nodiscard]] Places Steps(Test test) const {
-    return Latest([&](const Line& line) { return line.is_step && test(line); }, 0, steps_end_);
+    return Latest([&](const Line& line) { return line.is_step && !IsOtherRequest(line) && test(line); }, 0, steps_end_);
+  }
+  // A busy node has many, and each changes its fields. Those that matter are named, or are the causes of chosen facts.
+  [[nodiscard]] bool IsOtherRequest(const Line& line) const {
+    return has_proof_ && line.is_step && line.peer >= story().nodes;
   }
   [[nodiscard]] Places CausesOf(const Places& places) const {
     Places causes;
@@ -255,7 +267,7 @@ class FactRanker : Ranking {
     std::set<std::uint32_t> read;
     for (const std::size_t at : last) read.insert(lines()[at].fields.begin(), lines()[at].fields.end());
     std::map<std::pair<Lane, std::uint32_t>, Places> changes;
-    const auto counts = [&](const Line& line) { return IsSuspect(line); };
+    const auto counts = [&](const Line& line) { return IsSuspect(line) && !IsOtherRequest(line); };
     for (const std::size_t at : Latest(counts, 0, last.empty() ? steps_end_ : last.front())) {
       for (const std::uint32_t field : lines()[at].fields) changes[{lines()[at].lanes.front(), field}].push_back(at);
     }
@@ -268,13 +280,15 @@ class FactRanker : Ranking {
 
   void RankStuckNodes() {
     Places states = Latest([](const Line& line) { return line.detail == Detail::kFinalState; });
-    if (std::ranges::none_of(states, [&](std::size_t at) { return IsSuspect(lines()[at]); })) states.clear();
+    if (!ending_.is_stall && std::ranges::none_of(states, [&](std::size_t at) { return IsSuspect(lines()[at]); }))
+      states.clear();
     const Places leaders = Latest([](const Line& line) { return line.detail == Detail::kLeads; });
     Prefer(states, [&](const Line& line) { return !leaders.empty() && line.lanes == lines()[leaders.front()].lanes; });
     Prefer(states, [&](const Line& line) { return IsSuspect(line); });
     if (!states.empty())
       Award(LastOfEachType([&](const Line& line) { return line.peer && suspects_.contains(*line.peer); }), kPeerSteps);
-    Award(states, kFinalStates);
+    states.resize(std::min(states.size(), kMostNamed));
+    ending_.is_stall ? Require(states, kFinalStates) : Award(states, kFinalStates);
     Award(LastOfEachType([&](const Line& line) { return IsSuspect(line); }), kOwnSteps);
   }
 
@@ -373,6 +387,9 @@ class FactRanker : Ranking {
   }
 
   const Ending& ending_;
+  Places named_;         // by the verdict
+  Places beside_named_;  // they get their ranks after the steps, so that they bring none
+  bool has_proof_ = false;
   std::set<Lane> blamed_, involved_;
   std::set<Lane> suspects_;                          // whose steps are told
   std::size_t steps_end_ = SIZE_MAX;                 // later steps cannot have caused the violation

@@ -18,12 +18,13 @@
 #include "tools/explaining/line_reader.h"
 #include "tools/explaining/outage_lines.h"
 #include "tools/explaining/step_lines.h"
+#include "tools/explaining/verdict_names.h"
 #include "tools/support/number_text.h"
 
 namespace tools::story {
 namespace {
 
-constexpr std::size_t kLinesOfProtocols = 22;
+constexpr std::size_t kLinesOfProtocols = 17;
 
 std::uint64_t FirstStepOf(const Ending& ending) { return ending.event - std::min(ending.event, kEventsWithSteps); }
 
@@ -165,8 +166,10 @@ class ProtocolReader : LineReader {
     const Lane client = story().nodes + core::Number(entry.request.client), server = core::Number(entry.node);
     if (entry.kind == Of::kAsks) {
       open_[client] = {story().lines.size(), entry.request.sequence};
-      Add(Kind::kRequest, {client}, absl::StrCat("asks ", story().NameOf(server), ": ", Named(entry.content))).peer =
-          server;
+      Line& line =
+          Add(Kind::kRequest, {client}, absl::StrCat("asks ", story().NameOf(server), ": ", Named(entry.content)));
+      line.peer = server;
+      line.topics = {TopicOfRequest(core::Text(entry.request))};
       return;
     }
     const auto open = open_.find(client);
@@ -175,6 +178,7 @@ class ProtocolReader : LineReader {
     Line& line = Add(Kind::kResult, {client}, entry.kind == Of::kReply ? "gets " + Named(entry.content) : "times out");
     line.failed = entry.kind == Of::kTimesOut;
     if (entry.kind == Of::kReply) line.peer = server;
+    line.topics = story().lines[open->second.first].topics;
     open_.erase(open);
   }
 
@@ -244,14 +248,15 @@ class ProtocolReader : LineReader {
   // --- messages, timers, and facts without words ---
 
   void ReadFact(const sim::Entry& entry) {
-    const bool is_heard = ending_.is_asked_for ? event() == ending_.event : heard_.contains(entry.type);
-    if (story().trace || event() < first_step_ || !is_heard || event() == 0 || IsNoted(entry.type)) return;
+    const bool is_last = event() == ending_.event && (ending_.is_asked_for || ending_.is_at_node);
+    const bool is_heard = ending_.is_asked_for ? is_last : heard_.contains(entry.type);
+    if (story().trace || event() < first_step_ || !(is_heard || is_last) || event() == 0 || IsNoted(entry.type)) return;
     // The facts of tiers are bookkeeping. The effects of their steps say what has happened.
     if (std::ranges::count(core::kTypeNames<facts::OfTiers>, entry.type) > 0) return;
     const std::size_t subject = core::Text(entry.node).size() + 1;
     Line& line = Add(Kind::kFact, {core::Number(entry.node)}, Named(sim::WordsOf(entry).substr(subject)));
     line.type = entry.type;
-    line.is_heard = true;
+    line.is_heard = is_heard;
   }
 
   void ReadStep(const sim::Entry& entry) {
@@ -267,6 +272,8 @@ class ProtocolReader : LineReader {
       const auto asked =
           entry.kind == Of::kRequest ? described_.find({sender, entry.request.sequence}) : described_.end();
       if (asked != described_.end()) line.brief = core::Texts("gets request ", entry.request, ": ", asked->second);
+      if (entry.kind == Of::kRequest)
+        line.text = core::Texts("gets request ", entry.request, ": ") + Named(entry.content);
       line.remark = MarksOfEvent();
       if (sender != node) line.peer = sender;
     }
@@ -368,17 +375,19 @@ Story Narrate(const sim::Plan& plan, const sim::Report& report, Story notes, con
                         std::min<std::uint64_t>(ending.event, timeline.events.size() - 1));
   LinkSteps(steps, story);
   if (ending.tells_effects) AddEffects(timeline, steps, collector_steps, blamed, story);
-  if (ending.tells_effects && ending.is_violation && ending.event == report.violation->event)
+  if (ending.is_violation && ending.event == report.violation->event)
     AddFinalStates(timeline, steps, *report.violation, plan.nodes, story);
   Conclude(story, ending.event, report, history, seen);
   if (outage) MarkRequests(*outage, story);
   if (ending.is_violation) {
     const core::Details& details = report.violation->details;
     if (details.cause_at && !details.nodes.empty()) MarkEarlyMistake(details, story);
+    if (story.violation.empty()) story.violation = SentenceOf(*report.violation);  // it is reported later
     story.decisive = DecisiveValuesOf(report.violation->explanation);
   }
   Ending ranked = ending;
   ranked.is_of_limit = outage || (ending.is_violation && report.violation->monitor == kSpanDelay);
+  ranked.is_stall = ending.is_violation && IsStall(*report.violation);
   RankFacts(story, blamed, ranked);
   ShortenMessages(story);
   return story;

@@ -64,6 +64,7 @@ struct Ending {
   bool tells_effects = false;
   bool is_at_node = false;   // a step of a node has violated the invariant, not a check of the whole cluster
   bool is_of_limit = false;  // on outages or delays, which the last steps of the run do not explain
+  bool is_stall = false;     // the cluster has not finished its work, so the state of each node matters
 };
 
 // `report` must have a timeline.

@@ -1,11 +1,18 @@
 #include "tools/explaining/ranking.h"
 
+#include <map>
+#include <string_view>
 #include <utility>
+
+#include "tools/explaining/verdict_names.h"
+#include "tools/support/number_text.h"
 
 namespace tools::story {
 namespace {
 
 constexpr int kMostAwards = 1000;  // of all rules together
+constexpr Scores kNamedByVerdict{99, 3}, kOfLastEvent{62, 4};
+constexpr std::size_t kRoomBesideRequired = 9;  // for the faults and steps that lead to those lines
 
 }  // namespace
 
@@ -52,6 +59,45 @@ void Ranking::Raise(std::size_t at, int rank) {
   if (line.kind != Kind::kLoss) return;
   while (at > 0 && (lines()[at].kind != Kind::kStop || !IsAt(lines()[at], line.lanes.front()))) --at;
   Raise(at, rank);
+}
+
+void Ranking::Require(const Places& places, Scores scores) {
+  Award(places, scores);
+  for (const std::size_t at : places) {
+    lines()[at].is_required = true;
+    Raise(at, 1);
+    if (lines()[at].kind == Kind::kRequest && lines()[at].sequel.value_or(end_) < end_)
+      lines()[*lines()[at].sequel].is_required = true;
+  }
+  const std::size_t required = Latest([](const Line& line) { return line.is_required; }).size();
+  story_.most_explained = std::max(story_.most_explained, required + kRoomBesideRequired);
+}
+
+// One event may apply a hundred entries. Of many facts of one type, the first and the last stand for the others.
+Places Ranking::RequireVerdict(std::uint64_t last_event) {
+  constexpr std::size_t kMostAlike = 2;
+  Places named = LinesOfNamed(story_);
+  std::erase_if(named, [&](std::size_t at) { return at >= end_; });
+  Require(named, kNamedByVerdict);
+  std::map<std::pair<Lane, std::string_view>, Places> alike;
+  for (const std::size_t at : Latest([&](const Line& line) {
+         return line.event == last_event && !line.type.empty() &&
+                (line.kind == Kind::kFact || line.kind == Kind::kRole);
+       }))
+    alike[{lines()[at].lanes.front(), lines()[at].type}].push_back(at);
+  Places facts;
+  for (auto& [type, places] : alike) {
+    if (places.size() > kMostAlike) {
+      AddRemark(lines()[places.front()], "the last of " + Count(places.size(), "such fact") + " in this event");
+      std::erase_if(places, [&, last = places.front(), first = places.back()](std::size_t at) {
+        return at != last && at != first && !lines()[at].proves;
+      });
+    }
+    facts.insert(facts.end(), places.begin(), places.end());
+  }
+  std::ranges::sort(facts, std::greater());
+  Require(facts, kOfLastEvent);
+  return named;
 }
 
 void Ranking::CountAbove(int score) {

@@ -43,6 +43,11 @@ class Ranking {
   void Award(const Places& places, Scores scores);
   // A line brings its sequel, and a loss brings the stop of its node.
   void Raise(std::size_t at, int rank);
+  // Like Award, and makes room for these lines and a few more.
+  void Require(const Places& places, Scores scores);
+  // Requires the lines of the things that the verdict names, and the facts of the story's last event. Returns the
+  // former.
+  Places RequireVerdict(std::uint64_t last_event);
   // Sets Story::essential.
   void CountAbove(int score);
 

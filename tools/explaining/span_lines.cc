@@ -77,6 +77,10 @@ class SpanFollower {
     event_ = report.events;
     now_ = report.simulated;
     first_of_end_ = acts_.size();
+    for (std::size_t i = 0; report.timeline && i < report.timeline->packets.size(); ++i) {
+      const sim::Timeline::Packet& packet = report.timeline->packets[i];
+      if (packet.fate == sim::Timeline::Fate::kInFlight) awaited_.insert(packet.to);
+    }
     for (auto& [content, span] : spans_) TellWhereItIs(span);
     Waterfall& waterfall = notes.trace.emplace(Waterfall{core::Text(subject_.trace), {}});
     for (const auto& [content, span] : spans_) SetFate(span, rows_[span.id]);
@@ -428,6 +432,10 @@ class SpanFollower {
     const char* verb = "still holds";
     std::string remark(process.decides && !process.has_decided ? "it has made no decision about the trace"
                                                                : process.waits_for);
+    if (!process.is_collector && span.answers.is_acknowledged) {
+      remark = awaited_.contains(node_) ? "the acknowledgement is on its way, and it will then forget the span"
+                                        : "the acknowledgement has not reached it";
+    }
     if (process.is_down || !HasAllCopies(node_)) {
       verb = "has announced neither the delivery nor the drop of";
       remark = process.is_down
@@ -569,6 +577,7 @@ class SpanFollower {
   std::map<std::uint64_t, std::size_t> starts_;    // in `acts_`
   std::map<Lane, Process> processes_;
   std::set<Lane> leaders_;
+  std::set<Lane> awaited_;                           // at the end, a packet is on its way to these
   std::set<std::pair<Lane, std::uint32_t>> routes_;  // balancers, with the members that they chose
   std::map<Lane, std::uint64_t> levels_;             // the copies that each node really holds, after its last step
   ExportFollower exports_{subject_};

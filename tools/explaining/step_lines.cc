@@ -8,6 +8,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/brief_messages.h"
+#include "tools/explaining/verdict_names.h"
 #include "tools/support/number_text.h"
 
 namespace tools::story {
@@ -17,6 +19,7 @@ namespace {
 using sim::Timeline;
 
 constexpr std::size_t kShortValue = 24, kLongValue = 140, kLongList = 420;  // bytes
+constexpr std::size_t kFewReleased = 3;  // packets; more say nothing about one of the steps behind them
 
 std::string Cut(const std::string& text, std::size_t most) {
   if (text.size() <= most) return text;
@@ -121,6 +124,20 @@ std::string SilencesText(const Timeline& timeline, const StepIndex& steps, Lane 
   return Listed(parts);
 }
 
+std::string TimersText(const Timeline& timeline, Lane node, const sim::Violation& violation) {
+  std::map<std::string_view, std::optional<core::Duration>> timers;
+  for (const Timeline::TimerChange& change : timeline.timers) {
+    if (change.node == node && change.event <= violation.event) timers[change.timer] = change.due;
+  }
+  std::vector<std::string> parts;
+  for (const auto& [timer, due] : timers) {
+    if (due) parts.push_back(std::string(timer) + " in " + Rounded(std::max(*due - violation.time, core::Duration{})));
+  }
+  if (timeline.changes_from > violation.event) return "";  // they were not recorded
+  return parts.empty() ? "has set no timer"
+                       : (parts.size() == 1 ? "waits for its timer " : "waits for its timers ") + Listed(parts);
+}
+
 // Only the fields that have changed.
 std::string FieldsText(const Timeline& timeline, Lane node, std::uint64_t last) {
   std::map<std::uint32_t, const std::string*> values;
@@ -132,6 +149,20 @@ std::string FieldsText(const Timeline& timeline, Lane node, std::uint64_t last) 
   parts.reserve(values.size());
   for (const auto& [field, value] : values) parts.push_back(NameOfField(timeline, field) + ": " + *value);
   return Listed(parts, 2 * kLongList);
+}
+
+// A sync may release the outputs of several steps. One about a request is due to the step that got that request.
+void NarrowCauses(const Story& story, Line& line) {
+  if (line.causes.size() < 2) return;
+  const std::vector<std::string> own = DecisiveValuesOf(line.text);
+  const auto is_its_request = [&](const std::string& value) {
+    return value.starts_with('c') &&
+           (std::ranges::count(own, value) > 0 || std::ranges::count(line.topics, TopicOfRequest(value)) > 0);
+  };
+  const auto got_it = std::ranges::find_if(line.causes, [&](std::size_t cause) {
+    return std::ranges::any_of(DecisiveValuesOf(story.lines[cause].text), is_its_request);
+  });
+  if (got_it != line.causes.end()) line.causes = {*got_it};
 }
 
 std::string Joined(std::vector<std::string> parts, const Story& story) {
@@ -154,6 +185,7 @@ void LinkSteps(const StepIndex& steps, Story& story) {
       if (const auto cause = places.find({origin.first, event}); cause != places.end())
         line.causes.push_back(cause->second);
     }
+    step_lines::NarrowCauses(story, line);
     if (!line.is_step) continue;
     for (const Lane node : line.lanes) {
       places.try_emplace({node, line.event}, at);
@@ -183,7 +215,9 @@ void AddEffects(const sim::Timeline& timeline, const StepIndex& steps, const std
     line.effects = step_lines::Joined({note ? step_lines::Cut(note.mapped().effects, step_lines::kLongList)
                                             : step_lines::ChangesText(timeline, step, line.kind == Kind::kStart),
                                        sends("sends ", step.sent), sends("after a sync, sends ", step.sent_after_sync),
-                                       sends("for this step or another, a sync releases ", step.released)},
+                                       step.released.size() > step_lines::kFewReleased
+                                           ? ""
+                                           : sends("for this step or another, a sync releases ", step.released)},
                                       story);
     if (line.lanes.size() > 1 && !line.effects.empty()) line.effects.insert(0, "at " + story.NameOf(node) + ": ");
   }
@@ -196,7 +230,6 @@ void AddFinalStates(const sim::Timeline& timeline, const StepIndex& steps, const
     if (state.event <= violation.event && state.node < nodes) states[state.node] = &state;
   }
   for (const auto& [node, state] : states) {
-    if (state->name == "down" || state->name == "halted") continue;
     const std::string since = Rounded(timeline.events[state->event].time);
     Line line{violation.event,
               violation.time,
@@ -204,9 +237,13 @@ void AddFinalStates(const sim::Timeline& timeline, const StepIndex& steps, const
               {node},
               absl::StrCat("has been ", state->name, " since ", since)};
     line.detail = Detail::kFinalState;
-    line.effects = step_lines::Joined({step_lines::SilencesText(timeline, steps, node, nodes, violation.event, story),
-                                       step_lines::FieldsText(timeline, node, violation.event)},
-                                      story);
+    line.tells_effects = true;
+    if (state->name != "down" && state->name != "halted") {
+      line.effects = step_lines::Joined(
+          {step_lines::SilencesText(timeline, steps, node, nodes, violation.event, story),
+           step_lines::TimersText(timeline, node, violation), step_lines::FieldsText(timeline, node, violation.event)},
+          story);
+    }
     story.lines.push_back(std::move(line));
   }
 }

@@ -14,7 +14,7 @@ void LinkSteps(const StepIndex& steps, Story& story);
 // one.
 void AddEffects(const sim::Timeline& timeline, const StepIndex& steps, const std::vector<Line>& notes,
                 const std::vector<Lane>& blamed, Story& story);
-// Adds a line for each of the first `nodes` that runs at the violation: its role, its unanswered messages and its
+// Adds a line for each of the first `nodes` at the violation: its role, its unanswered messages, its timers and its
 // fields.
 void AddFinalStates(const sim::Timeline& timeline, const StepIndex& steps, const sim::Violation& violation,
                     std::uint32_t nodes, Story& story);

@@ -2,11 +2,14 @@
 #include "tools/explaining/story.h"
 
 #include <algorithm>
+#include <climits>
 #include <functional>
 
 #include "absl/strings/str_cat.h"
 #include "invariants/consistency/check.h"
+#include "invariants/traits.h"
 #include "tools/experiments/names.h"
+#include "tools/explaining/brief_messages.h"
 #include "tools/explaining/wire_story.h"
 #include "tools/programs/acts.h"
 #include "tools/programs/log_lines.h"
@@ -93,6 +96,10 @@ std::string Story::Brief(const Line& line) const {
   return Caption(line) + (line.kind == Kind::kLog || line.remark.empty() ? "" : " (" + line.remark + ")");
 }
 
+std::string Story::Shortened(const Line& line) const {
+  return line.kind == Kind::kLog ? Caption(line) : WithShortLists(Sentence(line), decisive);
+}
+
 std::string Story::Caption(const Line& line) const {
   if (line.kind != Kind::kLog) return WithSubjects(*this, line, line.brief.empty() ? line.text : line.brief);
   return WithSubjects(*this, line, WithoutItsTime(line.log));
@@ -104,13 +111,16 @@ bool Story::Succeeds(const Line& line) const {
 
 // Lines of one rank belong together, so either all or none of them are chosen.
 std::vector<const Line*> Story::Choose(std::size_t most) const {
+  const auto rank_of = [&](const Line& line) {
+    return line.is_required && most >= most_explained ? INT_MAX : line.rank;
+  };
   std::vector<int> ranks(told);
-  for (std::size_t i = 0; i < told; ++i) ranks[i] = lines[i].rank;
+  for (std::size_t i = 0; i < told; ++i) ranks[i] = rank_of(lines[i]);
   std::sort(ranks.begin(), ranks.end(), std::greater());
   const int too_low = most < told ? ranks[most] : 0;
   std::vector<const Line*> chosen;
   for (std::size_t i = 0; i < told; ++i) {
-    if (most == kAllLines || lines[i].rank > too_low) chosen.push_back(&lines[i]);
+    if (most == kAllLines || rank_of(lines[i]) > too_low) chosen.push_back(&lines[i]);
   }
   return chosen;
 }
@@ -126,6 +136,13 @@ void Conclude(Story& story, std::uint64_t last_event, const sim::Report& report,
   }
   // A checker's counterexample omits a failed write, which leaves only the read of its value.
   if (!seen || seen->operations.size() == 1) MarkProofByKey(story);
+}
+
+bool IsStall(const sim::Violation& violation) {
+  const auto has = [&](invariants::Traits traits) { return invariants::HasTraits(violation.monitor, traits); };
+  const bool is_of_work =
+      has(invariants::kOfHealedCore) || has(invariants::kOfService) || has(invariants::kOfStandstill);
+  return is_of_work && !has(invariants::kOfLosses) && !violation.details.span;
 }
 
 Story Tell(const sim::Report& report, const consistency::History& history,

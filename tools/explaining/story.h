@@ -113,7 +113,9 @@ struct Line {
   std::string effects{};                // of a step: "term: t1 -> t2; sends Vote{t2} to n0"
   std::vector<std::uint32_t> fields{};  // that it changes, as in the timeline
   std::vector<std::size_t> causes{};    // the steps that may have announced this fact or sent this message
-  std::string brief{};                  // takes the place of a `text` that prints a long message; empty: none
+  std::string brief{};                  // in a picture, takes the place of a long `text`; empty: none
+  bool is_required = false;             // the verdict needs it, so every story of the usual length has it
+  bool tells_effects = false;           // a text prints them below the line
 };
 
 inline void AddRemark(Line& line, std::string_view remark) {
@@ -153,13 +155,19 @@ struct Story {
   [[nodiscard]] std::string Sentence(const Line& line) const;
   // The same without a log line's own time, and with fewer fields of a long message.
   [[nodiscard]] std::string Brief(const Line& line) const;
-  // Also without the remark.
+  // As Sentence, but without a log line's own time and the middle of long lists.
+  [[nodiscard]] std::string Shortened(const Line& line) const;
+  // As Brief, and without the remark.
   [[nodiscard]] std::string Caption(const Line& line) const;
   // Whether the line is a request whose success is told.
   [[nodiscard]] bool Succeeds(const Line& line) const;
-  // At most this many lines of the highest ranks, in order. kAllLines gives all that are told.
+  // At most this many lines of the highest ranks, in order. From `most_explained` on, the required ones are among
+  // them. kAllLines gives all that are told.
   [[nodiscard]] std::vector<const Line*> Choose(std::size_t most) const;
 };
+
+// Whether the violation is of a rule that work must get done, and about no single span.
+bool IsStall(const sim::Violation& violation);
 
 // For programs. A run with a recording and these options has all that Tell needs.
 inline constexpr sim::TimelineOptions kWithoutFields{UINT64_MAX};

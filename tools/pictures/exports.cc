@@ -6,9 +6,7 @@
 namespace tools {
 
 EventWindow WindowOf(const PicturedRun& run, std::uint64_t most_events) {
-  std::uint64_t last = run.violation ? run.violation->event : run.timeline.events.size() - 1;
-  // The causal past of a violation that is reported late ends at its mistake.
-  if (run.violation && run.violation->details.cause_at && !run.past.empty()) last = run.past.back();
+  const std::uint64_t last = run.violation ? run.violation->event : run.timeline.events.size() - 1;
   return {last <= most_events ? 0 : last - most_events + 1, last};
 }
 

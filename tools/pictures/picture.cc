@@ -18,6 +18,7 @@
 #include "tools/pictures/run_service.h"
 #include "tools/pictures/story_picture.h"
 #include "tools/shrinking/reduce.h"
+#include "tools/views/debug_text.h"
 #include "tools/views/report_text.h"
 
 namespace tools {
@@ -52,7 +53,8 @@ void MakeDisplayable(Timeline& timeline) {
 }
 
 std::string ResultOf(const sim::Report& report) {
-  if (report.violation) return report.violation->monitor + " is violated at " + Seconds(report.violation->time);
+  if (const auto& violation = report.violation)
+    return violation->monitor + " is violated at " + Seconds(violation->time) + EarlierCauseText(*violation);
   const std::string length = Seconds(report.simulated) + " and " + Count(report.events, "event");
   return "nothing is violated in " + length + (report.cut_short.empty() ? "" : ", cut short: " + report.cut_short);
 }
@@ -214,6 +216,13 @@ std::uint64_t OddsRunsFor(const DefaultBudgets& efforts, const sim::Report& repo
   return options.odds.value_or(efforts.spare_runs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
 }
 
+// A picture marks the event that broke the rule, although the invariant has reported that later.
+void MoveToMistake(std::uint64_t event, PicturedRun& run) {
+  run.violation->event = event;
+  run.violation->time = run.TimeOf(event);
+  run.violation->node = run.violation->details.nodes.front();
+}
+
 absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const sim::Report& rehearsed,
                                             const PictureOptions& options) {
   constexpr std::uint64_t kSmallCause = 60;  // events: the odds are counted after each of them
@@ -239,6 +248,7 @@ absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const 
   run.violation = told->report.violation;
   if (run.violation) {
     run.violation->explanation = scenarios::Printable(SentenceOf(*run.violation));
+    if (options.question.empty() && told->last_event != run.violation->event) MoveToMistake(told->last_event, run);
     run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
     run.steps.insert(std::ranges::upper_bound(run.steps, run.violation->event), run.violation->event);
     if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);

@@ -78,12 +78,18 @@ struct Reply {
   void AppendTo(std::string& text) const;
 };
 
+// The node has dropped its entries up to `index`, since a snapshot of its own covers them. Only stories use it.
+struct LogCompacted {
+  core::Index index;
+};
+
 // Facts about the program's own protocol; see facts/announcements.h.
 using AnnouncedFact =
     std::variant<facts::EpochEntered, facts::VoteCast, facts::LeaderElected, facts::LogRecovered, facts::EntryAppended,
                  facts::LogTruncated, facts::MatchAdvanced, facts::Committed, facts::EntryApplied, facts::SnapshotTaken,
                  facts::SnapshotRestored, facts::MembershipAdopted, facts::ViewRecovered, facts::IncarnationTaken,
-                 facts::MemberAnswered, facts::MemberAccused, facts::MemberDeclaredDead, facts::MemberSeen>;
+                 facts::MemberAnswered, facts::MemberAccused, facts::MemberDeclaredDead, facts::MemberSeen,
+                 LogCompacted>;
 
 using ObservedFact =
     std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,

@@ -44,10 +44,12 @@ std::string StoryColumn(const std::string& text, std::size_t width) {
   return std::string(width - std::min(width, text.size()), ' ') + text;
 }
 
+// A program's log line may be of any length. A message must keep its fields.
 std::string ShortSentence(const story::Story& story, const story::Line& line) {
-  constexpr std::size_t kWidest = 200;
-  const std::string text = story.Brief(line);
-  const std::string fitted = Fitted(text, kWidest);
+  constexpr std::size_t kWidest = 200, kWidestMessage = 600;
+  const std::string text = story.Shortened(line);
+  const std::string fitted =
+      Fitted(text, line.kind == story::Kind::kMessage || line.is_required ? kWidestMessage : kWidest);
   return fitted == text ? text : fitted + " ...";
 }
 
@@ -71,11 +73,10 @@ std::string FittedSentence(const std::string& sentence, std::size_t width) {
   return absl::StrJoin(WrappedRows(sentence, width - kIndent - 2, SIZE_MAX), "\n" + std::string(kIndent + 2, ' '));
 }
 
-// A handler of a protocol changes many fields, and its facts say what matters. After a restart or at the end, the
-// fields are the news. So are the effects of a collector's steps.
+// A handler of a protocol changes many fields, and its facts say what matters. After a restart, the fields are the
+// news. So are the effects of a collector's steps.
 bool NeedsEffects(const story::Story& story, const story::Line& line) {
-  return (story.trace && line.detail != story::Detail::kStep) || line.kind == story::Kind::kStart ||
-         line.detail == story::Detail::kFinalState;
+  return (story.trace && line.detail != story::Detail::kStep) || line.kind == story::Kind::kStart || line.tells_effects;
 }
 
 // Indented rows below the step.
@@ -142,13 +143,13 @@ std::string StoryText(const story::Story& story, std::size_t most, const Style& 
     std::string time,
         told = scenarios::Printable(most == story::kAllLines ? story.Sentence(*line) : ShortSentence(story, *line));
     core::AppendDuration(time, line->time);
-    told = FittedSentence(told, style.color ? ScreenWidth() : 0);
+    told = FittedSentence(told, ScreenWidth());
     const std::size_t unmarked = told.size();
     if (!line->proves && line->kind == story::Kind::kMessage) told = WithDecisiveValues(told, story, style);
     has_marks = has_marks || line->proves || (told.size() > unmarked && !style.color);
     if (line->kind == story::Kind::kFault || line->kind == story::Kind::kStop) told = style.Doubtful(told);
     if (story::IsLoss(*line) || line->proves) told = style.Bad(told);
-    if (NeedsEffects(story, *line)) told += EffectsText(*line, style.color ? ScreenWidth() : 0);
+    if (NeedsEffects(story, *line)) told += EffectsText(*line, ScreenWidth());
     rows += StoryColumn(std::to_string(line->event), kEventWidth) + StoryColumn(time, kTimeWidth);
     rows.append(line->proves ? " * " : "   ").append(told).append("\n");
   }

@@ -43,6 +43,7 @@ void Announcements::Take(const Speaker& speaker, Statement statement, std::strin
   // A follower may rightly log no more than its id, whereas an adapter must go on to announce its disk.
   life.has_spoken |= statement.is_logged || statement.kind != FactKind::kId;
   if (statement.kind == FactKind::kId) return Name(speaker.node, *statement.name);
+  if (statement.kind == FactKind::kCompact) return emit(LogCompacted{{statement.index}});
   life.heard = last_of_kind_[statement.kind] = speaker.now;
   const std::optional<core::NodeId> other = statement.name ? NodeNamed(*statement.name) : core::NodeId{speaker.node};
   // A leader knows of followers that have never started.
