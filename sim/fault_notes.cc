@@ -126,14 +126,16 @@ void NoteSpared(const Plan& plan, const std::vector<WindowCounts>& counts, const
       by_quorum.push_back(place);
     }
   }
-  const auto note = [&](const char* field, const std::vector<std::size_t>& places, const char* remedy) {
-    if (!places.empty())
-      notes.push_back(
-          {field, absl::StrCat("kept faults[", absl::StrJoin(places, ","), "] from hitting some nodes", remedy), true});
+  const auto note = [&](const char* field, const std::vector<std::size_t>& places, const char* reason) {
+    if (places.empty()) return;
+    const std::string faults =
+        places.size() == 1 ? absl::StrCat("faults[", places.front(), "] (", plan.faults[places.front()].kind, ")")
+                           : absl::StrCat(places.size(), " faults");
+    notes.push_back({field, absl::StrCat(faults, " spared some nodes, ", reason), true});
   };
   NoteWithheld(plan, withheld, notes);
-  note("cluster.disk.budget", by_budget, "; \"unrestricted\" lets them hit all");
-  note("run.keep_quorum", by_quorum, "");
+  note("cluster.disk.budget", by_budget, "so that enough disks stay intact; \"unrestricted\" spares none");
+  note("run.keep_quorum", by_quorum, "so that a quorum stays up");
 }
 
 void NoteHalted(const Plan& plan, std::size_t typed, const Physics& physics, std::vector<Note>& notes) {

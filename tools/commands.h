@@ -56,6 +56,11 @@ struct OutputFile {
 // another output. Every command calls it before it writes.
 absl::Status CheckOutputs(const std::vector<OutputFile>& outputs, const std::vector<std::string>& inputs);
 
+// On a terminal, it breaks long lines at words. JSON stays as it is.
 void Print(const std::string& text);
+// For the contents of a file, such as a scenario or a script.
+void PrintVerbatim(const std::string& text);
+// Like Print, but to standard error.
+void PrintAside(const std::string& text);
 
 }  // namespace tools

@@ -125,7 +125,9 @@ struct ExplainOptions {
   OutputOptions output;
   bool odds_of_programs = false;  // `odds` also applies to programs, whose runs take seconds
   RunChoice run{};
-  bool steps = false;  // list the last events of the causal past, in place of the story
+  bool steps = false;       // list the last events of the causal past, in place of the story
+  std::string baseline{};   // an earlier build, or its recording
+  std::string recording{};  // write the run's steps here, and explain nothing; "-": standard output
 };
 
 struct MergeOptions {

@@ -162,9 +162,9 @@ int Execute(const Options& options) {
     PrintNote("--for: GitHub ends a job after 6h, including set-up and shrinking; use more --shards and less time");
   }
   if (options.submit) return Submit(SlurmScript(fleet));
-  Print(options.engine == "slurm"    ? SlurmScript(fleet)
-        : options.engine == "github" ? GithubWorkflow(fleet)
-                                     : KubernetesManifest(fleet));
+  PrintVerbatim(options.engine == "slurm"    ? SlurmScript(fleet)
+                : options.engine == "github" ? GithubWorkflow(fleet)
+                                             : KubernetesManifest(fleet));
   return kAsExpected;
 }
 

@@ -52,6 +52,7 @@ void AddRunChoice(Command& command, RunChoice& choice) {
                   [&choice](std::uint64_t seed) { choice.seed = seed; });
   command.Add("--protocol NAME", choice.protocol, "run it on this protocol");
   command.AddSets(choice.sets);
+  command.AddExplore(choice.sets, [] { return true; });
   command.Add("--traces PATH", choice.traces, "use these recorded traces instead: a file or a folder");
   command.Group("Questions");
   command.AddParsed("--span ID", "follow this span, by its OTLP id", [&choice](const std::string& typed) {

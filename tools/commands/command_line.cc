@@ -6,18 +6,21 @@
 #include <filesystem>
 #include <map>
 #include <memory>
+#include <sstream>
 
 #include "CLI/CLI.hpp"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "scenarios/embedded.h"
 #include "scenarios/format/field_guide.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/meaning.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 #include "tools/binding/catalog.h"
+#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/completions.h"
 #include "tools/commands/pages.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
@@ -116,17 +119,7 @@ void DescribePages(CLI::App& root, std::string& shell) {
   command.footer(WithProgramName("Examples:\n  source <(faultline completion bash)"));
 }
 
-std::vector<std::string> ShippedScenarios() {
-  constexpr std::string_view kEnding = ".txtpb";
-  std::vector<std::string> names;
-  for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
-    if (file.path.ends_with(kEnding) && !file.path.starts_with("programs/released/"))
-      names.push_back(std::filesystem::path(file.path).stem().string());
-  }
-  return names;
-}
-
-OptionPage PageOf(const CLI::Option& option) {
+OptionPage PageOf(const std::string& command, const CLI::Option& option) {
   OptionPage page;
   page.description = option.get_description();
   page.positional = option.get_positional();
@@ -140,18 +133,14 @@ OptionPage PageOf(const CLI::Option& option) {
   const std::string type = option.get_type_name();
   const std::size_t begin = type.find('{'), end = type.find('}');
   if (end != std::string::npos) page.values = CLI::detail::split(type.substr(begin + 1, end - begin - 1), ',');
-  const std::string& name = page.names.front();
-  if (name.ends_with("SCENARIO") || name == "--determinism") page.offered = ShippedScenarios();
-  if (name == "WHAT") {
-    page.offered = {"protocols", "faults", "targets", "invariants", "scenarios", "models", "consistencies", "fields"};
-  }
+  page.offered = CompletionsOf(command, page.names.front());
   return page;
 }
 
 CommandPage PageOf(const CLI::App& command) {
   CommandPage page{command.get_name(), command.get_description(), command.get_footer(), {}};
   for (const CLI::Option* option : command.get_options()) {
-    if (!option->get_group().empty()) page.options.push_back(PageOf(*option));
+    if (!option->get_group().empty()) page.options.push_back(PageOf(command.get_name(), *option));
   }
   return page;
 }
@@ -169,7 +158,7 @@ int PrintPage(const CLI::App& root, const std::string& command, const std::strin
 }
 
 int Complain(const std::string& problem, const std::string& command) {
-  std::fprintf(stderr, "error: %s\n  see `%s %s--help`\n", problem.c_str(), ProgramName().c_str(), command.c_str());
+  PrintAside("error: " + problem + "\n  see `" + ProgramName() + " " + command + "--help`\n");
   return kCouldNotRun;
 }
 
@@ -240,6 +229,28 @@ std::string Unknown(const CLI::App& root, const CLI::App& command, const std::st
          setting + (is_typo ? "" : MeaningsOfOptions(command));
 }
 
+// "cluster.nodes=3" without its option would be taken for a file.
+std::optional<std::string> BareSetting(const CLI::App& command) {
+  std::vector<std::string> words = command.remaining();
+  for (const CLI::Option* option : command.get_options()) {
+    if (option->get_positional()) words.insert(words.end(), option->results().begin(), option->results().end());
+  }
+  const std::vector<scenarios::Described> options = OptionsOf(command);
+  const auto has = [&](const char* name) { return std::ranges::count(options, name, &scenarios::Described::name) > 0; };
+  for (const std::string& word : words) {
+    const std::size_t equals = word.find('=');
+    const bool is_setting = equals != std::string::npos && equals > 0 && ::access(word.c_str(), F_OK) != 0 &&
+                            scenarios::FieldsAt(word.substr(0, word.find_first_of(".[="))).ok();
+    if (!is_setting || !has("--set")) continue;
+    const bool has_several =
+        word.find(',', equals) != std::string::npos || word.find("..", equals) != std::string::npos;
+    const bool varies = has("--vary") && (has_several || command.count("--vary") == 0);
+    return scenarios::Printable(
+        absl::StrCat("\"", word, "\" is a setting; write ", varies ? "--vary " : "--set ", ShellQuoted(word)));
+  }
+  return std::nullopt;
+}
+
 int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {
   const std::vector<CLI::App*> commands = root.get_subcommands();
   const CLI::App& command = commands.empty() ? root : *commands.front();
@@ -249,6 +260,7 @@ int ExplainParseError(const CLI::App& root, const CLI::ParseError& error) {
   for (const std::string& extra : extras) {
     if (extra.starts_with("-")) return Complain(Unknown(root, command, extra), name);
   }
+  if (const auto setting = BareSetting(command)) return Complain(*setting, name);
   if (!extras.empty()) return Complain(Unknown(root, command, extras.front()), name);
   return Complain(scenarios::Printable(error.what()), name);
 }
@@ -261,13 +273,18 @@ std::optional<std::string> UnknownCommand(const CLI::App& root, int argc, char**
     commands.push_back({command->get_name(), command->get_description()});
   const std::string word = argv[1];
   if (std::ranges::count(commands, word, &scenarios::Described::name) > 0) return std::nullopt;
-  return "unknown command \"" + scenarios::Printable(word) + "\"" + scenarios::DidYouMeanOneOf(word, commands);
+  const std::string nearest = scenarios::DidYouMeanOneOf(word, commands);
+  const std::string start = WithProgramName(
+      "\n  to start a scenario of your own, copy a shipped one and run it:\n"
+      "    faultline list leader_crash >mine.txtpb\n"
+      "    faultline run mine.txtpb");
+  return "unknown command \"" + scenarios::Printable(word) + "\"" + (nearest.empty() ? start : nearest);
 }
 
 // "--" may also stand before a scenario, as before any other argument.
 bool NamesScenario(const std::string& word) {
   const std::string name = word.substr(0, word.rfind(':'));
-  return word == "all" || name.ends_with(".txtpb") || std::ranges::count(ShippedScenarios(), name) > 0 ||
+  return word == "all" || name.ends_with(".txtpb") || std::ranges::count(NamesOfScenarios(), name) > 0 ||
          (scenarios::KindOfFile(name) == scenarios::FileKind::kScenario && ::access(name.c_str(), X_OK) != 0);
 }
 
@@ -333,17 +350,21 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
   try {
     root.parse(argc, argv);
   } catch (const CLI::Success& help) {
-    return Done{root.exit(help)};
+    std::ostringstream text;
+    const int code = root.exit(help, text);
+    Print(text.str());
+    return Done{code};
   } catch (const CLI::ParseError& error) {
     return Done{ExplainParseError(root, error)};
   }
   if (root.get_subcommands().empty()) {
-    std::fputs(root.help().c_str(), stdout);
+    Print(root.help());
     return Done{kAsExpected};
   }
   const std::string& name = root.get_subcommands().front()->get_name();
   const auto chosen = commands.find(name);
   if (chosen == commands.end()) return Done{PrintPage(root, name, shell)};
+  if (const auto setting = BareSetting(*root.get_subcommands().front())) return Done{Complain(*setting, name + " ")};
   if (!test.empty()) {
     if (!chosen->second.take_test()(test))
       return Done{Complain("want a scenario or a command after --, not both", name + " ")};

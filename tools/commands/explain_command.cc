@@ -2,8 +2,10 @@
 #include <cstdio>
 
 #include "protocols/core/params.h"
+#include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
 #include "tools/commands.h"
+#include "tools/commands/baseline.h"
 #include "tools/commands/chosen_run.h"
 #include "tools/commands/command.h"
 #include "tools/explaining/explanation.h"
@@ -13,6 +15,7 @@
 #include "tools/support/interrupt.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
+#include "tools/views/parting_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -50,11 +53,46 @@ std::string Matters(const ExplainOptions& options, const Explanation& explanatio
   return cause_text.empty() ? "" : kHeadingOfCause + cause_text;
 }
 
+int WriteSteps(const ExplainOptions& options, const ChosenRun& run) {
+  const bool is_file = options.recording != "-";
+  const absl::Status free = CheckOutputs({{"--recording", is_file ? options.recording : ""}}, run.experiment.inputs);
+  const absl::StatusOr<RecordedSteps> steps = free.ok() ? RecordSteps(run.experiment, run.seed) : free;
+  if (!steps.ok()) return PrintErrors(steps.status());
+  const std::string text = PrintSteps(steps->recording);
+  if (!is_file) PrintVerbatim(text);
+  const absl::Status written = is_file ? scenarios::WriteFile(options.recording, text) : absl::OkStatus();
+  return written.ok() ? kAsExpected : PrintErrors(written);
+}
+
+// The story comes first, so that the differences are the last thing on the screen.
+int ExplainBeside(const ExplainOptions& options, const ChosenRun& run) {
+  const absl::StatusOr<StepRecording> baseline = LoadBaseline(options);
+  if (!baseline.ok()) return PrintErrors(baseline.status());
+  const bool json = options.output.json;
+  const absl::StatusOr<Explanation> told =
+      Explain(run.experiment, run.seed, {.runs = 0, .any_run = true, .in_words = !json});
+  const absl::StatusOr<BuildComparison> found =
+      told.ok() ? CompareBuilds(run.experiment, *told, scenarios::Printable(options.baseline), *baseline)
+                : told.status();
+  if (!found.ok()) return PrintErrors(found.status());
+  const Style style = StyleOf(options.output.color);
+  if (json) {
+    Print(ExplanationJson(*told, [&](FieldWriter& out) { WriteParting(*found, out); }));
+  } else {
+    Print((found->has_violation ? ExplainedStory(*told, false, style) : "") +
+          PartingText(*found, told->report.node_names, options.output.verbose, style));
+  }
+  const bool is_gone = !found->has_violation && !run.recorded_violation.empty() && options.run.sets.empty();
+  return is_gone ? kUnexpected : kAsExpected;
+}
+
 }  // namespace
 
 int ExplainCommand(const ExplainOptions& options) {
   const absl::StatusOr<ChosenRun> run = LoadChosenRun(options.file, options.run);
   if (!run.ok()) return PrintErrors(run.status());
+  if (!options.recording.empty()) return WriteSteps(options, *run);
+  if (!options.baseline.empty()) return ExplainBeside(options, *run);
   const Experiment& experiment = run->experiment;
   const bool lists_steps = options.steps || options.output.verbose;
   // A scenario's run is not shrunk, so its odds would take long.
@@ -142,6 +180,15 @@ void DescribeExplain(Command& command) {
   auto& events = command.Variable<std::vector<std::string>>();
   command.Add("--event N[,M]", events, "how event N came about; with M, which of the two happened before the other")
       .SplitAt(',');
+  command.Group("Two builds");
+  command
+      .Add("--baseline PROGRAM|FILE", options.baseline,
+           "show the steps in which this run differs from that of an earlier build, or from its recording")
+      .Excludes({"--steps", "--odds", "--event", "--span", "--trace"});
+  command
+      .Add("--recording FILE", options.recording,
+           "only write the run's steps, for the --baseline of a later build; - is standard output")
+      .Excludes({"--baseline"});
   command.AddOutput(options.output, "list the whole causal past; for programs, a span or a trace, every line");
   command.Then([&] {
     options.file = FileOfRun(options.file);
@@ -157,6 +204,7 @@ void DescribeExplain(Command& command) {
       "Examples:\n"
       "  faultline shrink found.seed -o small.seed\n"
       "  faultline explain small.seed\n"
+      "  faultline explain small.seed --baseline main/build/mine\n"
       "  faultline explain full_queues\n"
       "  faultline explain flagship --event 100,200");
 }

@@ -428,10 +428,10 @@ void FuzzSession::Remark(const FuzzTarget& target, const sim::Report& report) {
 void FuzzSession::Annotate(const Discovery& discovery) {
   constexpr std::size_t kMostAnnotations = 10;
   if (std::getenv("GITHUB_ACTIONS") == nullptr || ++annotations_ > kMostAnnotations) return;
-  Print("::error title=" + discovery.finding.monitor + "::" +
-        Escaped(discovery.report.violation->explanation + "\n" + Suggest("replay") + " " +
-                corpus_.CauseFolder(discovery.finding.cause) + "/smallest.seed") +
-        "\n");
+  PrintVerbatim("::error title=" + discovery.finding.monitor + "::" +
+                Escaped(discovery.report.violation->explanation + "\n" + Suggest("replay") + " " +
+                        corpus_.CauseFolder(discovery.finding.cause) + "/smallest.seed") +
+                "\n");
 }
 
 absl::Status FuzzSession::WriteStats() {

@@ -77,7 +77,7 @@ int ImportCommand(const ImportCommandOptions& options) {
   if (options.output.json) {
     Print(ImportJson(*imported));
   } else if (file.empty()) {
-    Print(imported->scenario);
+    PrintVerbatim(imported->scenario);
     std::fputs(ImportText(*imported, options.output).c_str(), stderr);
   } else {
     const bool like_path = file.find_first_of("./") != std::string::npos && file[0] != '-';

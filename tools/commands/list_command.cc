@@ -246,7 +246,7 @@ std::string JsonOf(const std::string& what, const std::vector<Item>& items) {
 int ListVariant(const std::string& name) {
   const absl::StatusOr<scenarios::LoadedScenario> scenario = scenarios::LoadScenario(name);
   if (!scenario.ok()) return PrintErrors(scenario.status());
-  Print(scenarios::PrintText(scenario->proto));
+  PrintVerbatim(scenarios::PrintText(scenario->proto));
   return kAsExpected;
 }
 
@@ -301,12 +301,12 @@ int ListCommand(const ListOptions& options) {
   if (options.what == "fields") return ListFields(options);
   if (!options.path.empty()) return PrintErrors(absl::InvalidArgumentError("PATH: only `list fields` takes one"));
   if (const auto text = scenarios::ShippedText(options.what)) {
-    Print(*text);
+    PrintVerbatim(*text);
     NoteFilesOf(*text);
     return kAsExpected;
   }
   if (const auto file = scenarios::BuiltInProgramFile(options.what)) {
-    Print(std::string(*file));
+    PrintVerbatim(std::string(*file));
     return kAsExpected;
   }
   if (scenarios::ShippedText(options.what.substr(0, options.what.find(':')))) return ListVariant(options.what);

@@ -12,8 +12,10 @@
 #include <map>
 #include <set>
 
+#include "absl/strings/str_cat.h"
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
+#include "scenarios/format/test_command.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/fuzzing/changes_report.h"
@@ -276,6 +278,10 @@ BuildChanges ChangesSince(const Baseline& baseline, const std::string& campaign,
       run.protocol = change.target.protocol;
       run.sets = change.target.sets;
       change.command = CommandLine(run, SeedWords(change.seed));
+      if (scenarios::IsTestCommand(run.scenario)) continue;
+      change.explain_command = absl::StrCat(Suggest("explain"), " ", ShellQuoted(run.scenario),
+                                            run.protocol.empty() ? "" : " --protocol " + ShellQuoted(run.protocol),
+                                            SetWords(run.sets), " ", SeedWords(change.seed), " --baseline");
     }
   }
   return best;

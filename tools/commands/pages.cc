@@ -69,6 +69,7 @@ std::string ZshText(const std::string& text) {
 std::string ZshAction(const OptionPage& option) {
   if (!option.values.empty()) return ":(" + absl::StrJoin(option.values, " ") + ")";
   if (option.offered.empty()) return ":_files";
+  if (option.offered.front().ends_with('=')) return ":{compadd -S \"\" -- " + absl::StrJoin(option.offered, " ") + "}";
   return ":{_alternative \"names:name:(" + absl::StrJoin(option.offered, " ") + ")\" \"files:file:_files\"}";
 }
 
@@ -142,6 +143,7 @@ std::string BashCompletion(const ProgramPage& page) {
          "      esac ;;\n"
          "  esac\n"
          "  mapfile -t COMPREPLY < <(compgen -W \"$words\" -- \"$current\")\n"
+         "  [[ ${COMPREPLY[0]-} != *= ]] || compopt -o nospace 2>/dev/null || :\n"
          "}\n"
          "complete -o default -F " +
          function + " " + name + "\n";

@@ -28,7 +28,7 @@ struct ProgramPage {
 // In the form of man(7).
 std::string ManualPage(const ProgramPage& page, const std::string& version);
 
-// Completion scripts for commands, options, their values, and the names of scenarios.
+// Completion scripts for commands, options, and the values that completions.h knows.
 std::string BashCompletion(const ProgramPage& page);
 std::string ZshCompletion(const ProgramPage& page);
 

@@ -1,22 +1,43 @@
 #include "tools/commands.h"
 
+#include <algorithm>
 #include <cstdio>
 #include <sstream>
 
 #include "scenarios/format/text.h"
+#include "tools/commands/command.h"
 #include "tools/experiments/confirmation.h"
 #include "tools/experiments/notes.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/views/assertion_report.h"
 #include "tools/views/report_text.h"
+#include "tools/views/terminal.h"
+#include "tools/views/wrapping.h"
 
 namespace tools {
+namespace {
+
+// A command in backquotes is part of a sentence.
+bool HasCommand(std::string_view line) {
+  return std::ranges::any_of(RegisteredCommands(), [line](const CommandEntry& command) {
+    const std::size_t at = line.find(ProgramName() + " " + command.name + " ");
+    return at != std::string_view::npos && (at == 0 || line[at - 1] != '`');
+  });
+}
+
+}  // namespace
 
 void Print(const std::string& text) {
+  PrintVerbatim(text.starts_with('{') ? text : Wrapped(text, ScreenWidth(), HasCommand));
+}
+
+void PrintVerbatim(const std::string& text) {
   std::fwrite(text.data(), 1, text.size(), stdout);
   std::fflush(stdout);
 }
+
+void PrintAside(const std::string& text) { std::fputs(Wrapped(text, ErrorWidth(), HasCommand).c_str(), stderr); }
 
 int PrintErrors(const absl::Status& status) {
   std::fflush(stdout);
@@ -24,7 +45,7 @@ int PrintErrors(const absl::Status& status) {
   std::istringstream lines{std::string(status.message())};
   for (std::string line; std::getline(lines, line);) {
     const bool goes_on = internal || line.starts_with(" ");
-    std::fprintf(stderr, "%s%s\n", goes_on ? "" : "error: ", line.c_str());
+    PrintAside((goes_on ? "" : "error: ") + line + "\n");
   }
   if (IsNotDeterministic(status)) return kNotDeterministic;
   return internal ? kInternalError : kCouldNotRun;
@@ -43,7 +64,7 @@ void PrintPack(const std::string& contents, const OutputOptions& output) {
   std::fputs(contents.c_str(), output.json || output.quiet ? stderr : stdout);
 }
 
-void PrintNote(const std::string& text) { std::fprintf(stderr, "note: %s\n", scenarios::Printable(text).c_str()); }
+void PrintNote(const std::string& text) { PrintAside("note: " + scenarios::Printable(text) + "\n"); }
 
 int RequireAssertions(const sim::AssertionCounts& counts) {
   const std::string unmet = UnmetAssertion(counts);

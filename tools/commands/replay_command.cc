@@ -24,6 +24,7 @@
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/repeat.h"
 #include "tools/explaining/explanation.h"
+#include "tools/findings/idle_settings.h"
 #include "tools/findings/input_changes.h"
 #include "tools/findings/packing.h"
 #include "tools/findings/program_changes.h"
@@ -208,8 +209,11 @@ void ReplaySession::ReplayOne(const std::string& file) {
   progress_.Clear();
   if (StopRequested()) return;
   if (!tried.ok()) return Refuse(file, tried);
-  const std::optional<Clauses> difference = DifferenceOf(*experiment, *seed, replayed);
+  std::optional<Clauses> difference = DifferenceOf(*experiment, *seed, replayed);
   if (!difference) return;
+  if (replayed.report.violation)
+    std::ranges::move(IdleSettings(file, options_.sets, replayed.report, &StopRequested()),
+                      std::back_inserter(*difference));
   WriteRecording(*experiment, seed->seed);
   Say(*experiment, *seed, replayed, *difference);
   if (!options_.pack.empty()) WritePack(*seed);

@@ -226,8 +226,8 @@ void RunSession::PrintDrawn(const sim::Report& report) {
   if (!report.configuration || !options_.output.verbose) return;
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment_, report.seed);
   if (!drawn.ok()) return Worsen(PrintErrors(drawn.status()));
-  Print("\n# the scenario that seed " + std::to_string(report.seed) + " drew\n" +
-        scenarios::PrintText(drawn->scenario.proto));
+  PrintVerbatim("\n# the scenario that seed " + std::to_string(report.seed) + " drew\n" +
+                scenarios::PrintText(drawn->scenario.proto));
 }
 
 // Keeps the first unexpected violation, or else the first violation, or else the only run.

@@ -178,7 +178,7 @@ int ViewCommand(const ViewOptions& options) {
   const auto [bytes, window] = RenderView(*picture, format, options.events);
   if (StopRequested()) return PrintPictureError(absl::CancelledError());
   if (*path == "-") {
-    Print(bytes);
+    PrintVerbatim(bytes);
     return kAsExpected;
   }
   if (const absl::Status written = scenarios::WriteFile(*path, bytes); !written.ok()) return PrintErrors(written);

@@ -26,6 +26,7 @@ struct CounterChange {
   // The run that shows it best.
   std::uint64_t seed = 0, before = 0, now = 0;
   std::string command{};             // left to the caller
+  std::string explain_command{};     // likewise; it lacks only the earlier build
   std::optional<Reading> reading{};  // without a value; unset: the counter is no figure
 
   // In the order of a report.

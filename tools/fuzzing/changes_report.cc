@@ -166,8 +166,11 @@ std::string ChangesText(const BuildChanges& found, bool verbose) {
   std::string text;
   for (const std::string& sentence : ComparisonSentences(found))
     absl::StrAppend(&text, text.empty() ? "changes       " : changes_report::kIndent, sentence, "\n");
-  return text + changes_report::ListText(found.changes, changes_report::WithExample, verbose) +
-         changes_report::ListText(found.activity, changes_report::AsActivity, verbose);
+  text += changes_report::ListText(found.changes, changes_report::WithExample, verbose) +
+          changes_report::ListText(found.activity, changes_report::AsActivity, verbose);
+  const auto worst = std::ranges::find(found.changes, CounterChange::Verdict::kWorse, &CounterChange::verdict);
+  if (worst == found.changes.end() || worst->explain_command.empty()) return text;
+  return text + "which step    " + scenarios::Printable(worst->explain_command) + " EARLIER-BUILD\n";
 }
 
 void WriteChanges(FieldWriter& out, const BuildChanges& found) {

@@ -458,7 +458,7 @@ std::string ExplanationText(const Explanation& explanation, std::size_t most, co
   return text + WithNodeNames(BeliefsText(explanation, whole), names) + OddsText(explanation);
 }
 
-std::string ExplanationJson(const Explanation& explanation) {
+std::string ExplanationJson(const Explanation& explanation, const std::function<void(FieldWriter&)>& more) {
   FieldWriter out;
   out.BeginObject();
   out.Text("scenario", explanation.report.scenario);
@@ -490,6 +490,7 @@ std::string ExplanationJson(const Explanation& explanation) {
   if (explanation.story) WriteStory(*explanation.story, explanation.story->most_explained, out);
   if (!explanation.asked.empty()) WriteSteps("events", explanation.asked, out);
   if (explanation.order) WriteOrder(*explanation.order, out);
+  if (more) more(out);
   out.EndObject();
   return out.Take() + "\n";
 }

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <cstddef>
+#include <functional>
 #include <string>
 
 #include "tools/explaining/explanation.h"
 #include "tools/shrinking/shrinker.h"
+#include "tools/views/json_fields.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
@@ -33,7 +35,8 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
 std::string ExplanationText(const Explanation& explanation, std::size_t most, const Style& style);
 // The story, then the violation or the answer to the question, and the odds.
 std::string ExplainedStory(const Explanation& explanation, bool verbose, const Style& style);
-std::string ExplanationJson(const Explanation& explanation);
+// `more` writes further keys.
+std::string ExplanationJson(const Explanation& explanation, const std::function<void(FieldWriter&)>& more = {});
 
 // The end of the texts above; empty without odds.
 std::string OddsText(const Explanation& explanation);

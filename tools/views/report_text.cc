@@ -153,7 +153,10 @@ std::string BehindLine(const sim::LagReport& lag, const sim::Report& report) {
   std::string why = std::ranges::any_of(report.windows, is_earlier) ? "after a fault" : "without a fault";
   if (!is_judged) why += "; member-catches-up has no bound for this run";
   if (is_judged && judge->outcome == sim::Outcome::kHolds) why += "; member-catches-up holds";
-  if (!kinds.empty()) why = "during " + absl::StrJoin(kinds, ", ");
+  constexpr std::size_t kMostKinds = 4;
+  if (!kinds.empty())
+    why = "during " +
+          (kinds.size() > kMostKinds ? "faults of " + Count(kinds.size(), "kind") : absl::StrJoin(kinds, ", "));
   return absl::StrCat(Label("behind"), NameOfNode(report.node_names, core::Number(lag.node)),
                       " lagged behind the other nodes for ", Rounded(lag.length), ", starting at ", Rounded(lag.from),
                       ", ", why, "\n");

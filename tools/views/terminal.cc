@@ -29,6 +29,8 @@ std::size_t ColumnsOf(int descriptor) {
 
 std::size_t ScreenWidth() { return ::isatty(STDOUT_FILENO) == 1 ? ColumnsOf(STDOUT_FILENO) : 0; }
 
+std::size_t ErrorWidth() { return ::isatty(STDERR_FILENO) == 1 ? ColumnsOf(STDERR_FILENO) : 0; }
+
 std::string Fitted(const std::string& line, std::size_t width) {
   if (line.size() <= width) return line;
   while (width > 0 && (static_cast<unsigned char>(line[width]) & 0xC0U) == 0x80U) --width;  // within a UTF-8 character

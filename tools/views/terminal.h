@@ -31,6 +31,8 @@ Style StyleOf(Color color);
 
 // The columns of the terminal on standard output. 0: standard output is not a terminal.
 std::size_t ScreenWidth();
+// Likewise for standard error.
+std::size_t ErrorWidth();
 // The beginning of a line without colour that fits into this many columns.
 std::string Fitted(const std::string& line, std::size_t width);
 

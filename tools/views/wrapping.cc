@@ -1,0 +1,101 @@
+#include "tools/views/wrapping.h"
+
+#include <algorithm>
+#include <vector>
+
+namespace tools {
+namespace wrapping {
+namespace {
+
+constexpr std::size_t kDeepestColumn = 32;
+
+// Colours take no room, and a character of several bytes takes one column.
+std::size_t ColumnsIn(std::string_view text) {
+  std::size_t columns = 0;
+  for (std::size_t at = 0; at < text.size(); ++at) {
+    if (text[at] == '\x1b') {
+      at = std::min(text.find('m', at), text.size());
+    } else if ((static_cast<unsigned char>(text[at]) & 0xC0U) != 0x80U) {
+      ++columns;
+    }
+  }
+  return columns;
+}
+
+struct Word {
+  std::string_view gap, text;
+};
+
+// In a command, a quoted argument is one word.
+std::vector<Word> WordsIn(std::string_view line, bool is_command) {
+  std::vector<Word> words;
+  for (std::size_t begin = line.find_first_not_of(' '); begin != std::string_view::npos;
+       begin = line.find_first_not_of(' ')) {
+    std::size_t end = begin;
+    for (; end < line.size() && line[end] != ' '; ++end) {
+      const std::size_t closing = is_command && line[end] == '\'' ? line.find('\'', end + 1) : std::string_view::npos;
+      if (closing != std::string_view::npos) end = closing;
+    }
+    words.push_back({line.substr(0, begin), line.substr(begin, end - begin)});
+    line.remove_prefix(end);
+  }
+  return words;
+}
+
+// The last column that begins far enough to the left. A line of one column is indented further.
+std::size_t HangingIndentOf(const std::vector<Word>& words, std::size_t width) {
+  const std::size_t deepest = std::min(kDeepestColumn, width / 2), own = words.front().gap.size();
+  std::size_t column = 0, indent = own == 0 ? 0 : std::min(own + 2, deepest);
+  for (const Word& word : words) {
+    column += word.gap.size();
+    if (&word != &words.front() && word.gap.size() > 1 && column <= deepest) indent = column;
+    column += ColumnsIn(word.text);
+  }
+  return indent;
+}
+
+void AppendWrapped(std::string_view line, std::size_t width, bool is_command, std::string& out) {
+  constexpr std::string_view kContinued = " \\";
+  const std::vector<Word> words = WordsIn(line, is_command);
+  if (words.empty()) return;
+  const std::size_t indent = HangingIndentOf(words, width);
+  std::size_t column = 0;
+  bool is_comment = false;
+  for (const Word& word : words) {
+    const bool begins_comment = is_command && !is_comment && word.text == "#";
+    const bool is_code = is_command && !is_comment && !begins_comment;
+    const std::size_t room = width - (is_code && &word != &words.back() ? kContinued.size() : 0);
+    std::string gap(word.gap);
+    if (column > indent && (begins_comment || column + gap.size() + ColumnsIn(word.text) > room)) {
+      out.append(is_code ? kContinued : "").append("\n");
+      gap = std::string(indent, ' ') + (is_comment ? "# " : "");
+      column = 0;
+    }
+    is_comment = is_comment || begins_comment;
+    out.append(gap).append(word.text);
+    column += gap.size() + ColumnsIn(word.text);
+  }
+}
+
+}  // namespace
+}  // namespace wrapping
+
+std::string Wrapped(std::string_view text, std::size_t width,
+                    absl::FunctionRef<bool(std::string_view line)> has_command) {
+  constexpr std::size_t kNarrowest = 20;
+  if (width < kNarrowest) return std::string(text);
+  std::string out;
+  while (!text.empty()) {
+    const std::string_view line = text.substr(0, text.find('\n'));
+    if (wrapping::ColumnsIn(line) <= width) {
+      out += line;
+    } else {
+      wrapping::AppendWrapped(line, width, has_command(line), out);
+    }
+    if (line.size() < text.size()) out += '\n';
+    text.remove_prefix(std::min(line.size() + 1, text.size()));
+  }
+  return out;
+}
+
+}  // namespace tools

@@ -1,0 +1,21 @@
+// Wrapping: breaks the lines of a report at words, for a terminal of a given width.
+//
+// A command goes on after a backslash, so that it can still be pasted. Any line goes on below its last column:
+//
+//   outage      no export was accepted for
+//               9.4 s
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <string_view>
+
+#include "absl/functional/function_ref.h"
+
+namespace tools {
+
+// A word that is wider than the terminal stays whole. With a width of 0, nothing changes.
+std::string Wrapped(std::string_view text, std::size_t width,
+                    absl::FunctionRef<bool(std::string_view line)> has_command);
+
+}  // namespace tools
