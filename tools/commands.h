@@ -56,7 +56,9 @@ struct OutputFile {
 // another output. Every command calls it before it writes.
 absl::Status CheckOutputs(const std::vector<OutputFile>& outputs, const std::vector<std::string>& inputs);
 
-// On a terminal, it breaks long lines at words. JSON stays as it is.
+// On a terminal, this breaks long lines at words.
+std::string ForScreen(const std::string& text);
+// Prints ForScreen(text). JSON stays as it is.
 void Print(const std::string& text);
 // For the contents of a file, such as a scenario or a script.
 void PrintVerbatim(const std::string& text);

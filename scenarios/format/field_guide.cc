@@ -135,7 +135,7 @@ ParametersOfProtocol parameters_of_protocol = nullptr;
 enum class Form : std::uint8_t { kUnknown, kBlock, kFlag, kCount, kShare, kDuration };
 
 Form FormOf(std::string_view value) {
-  if (value.size() > 1 && value.front() == '"') value = value.substr(1, value.size() - 2);
+  if (value.size() > 1 && (value.front() == '"' || value.front() == '\'')) value = value.substr(1, value.size() - 2);
   if (value.starts_with('{')) return Form::kBlock;
   if (value == "true" || value == "false") return Form::kFlag;
   if (core::ParseCount(value).ok()) return Form::kCount;

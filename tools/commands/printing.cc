@@ -28,9 +28,9 @@ bool HasCommand(std::string_view line) {
 
 }  // namespace
 
-void Print(const std::string& text) {
-  PrintVerbatim(text.starts_with('{') ? text : Wrapped(text, ScreenWidth(), HasCommand));
-}
+std::string ForScreen(const std::string& text) { return Wrapped(text, ScreenWidth(), HasCommand); }
+
+void Print(const std::string& text) { PrintVerbatim(text.starts_with('{') ? text : ForScreen(text)); }
 
 void PrintVerbatim(const std::string& text) {
   std::fwrite(text.data(), 1, text.size(), stdout);

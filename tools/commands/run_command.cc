@@ -288,11 +288,15 @@ void RunSession::ShowStory() {
 }
 
 std::string RunSession::StoryOfProtocols() const {
-  constexpr std::size_t kBriefLines = 7;
+  constexpr std::ptrdiff_t kFewestLines = 4, kMostLines = 7, kScreenRows = 30;
+  constexpr std::ptrdiff_t kRowsAround = 4;  // its heading, and the next steps
   const absl::StatusOr<Explanation> told = Explain(
       experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false, .effects = false});
   if (!told.ok() || !told->story) return "";
-  return StoryText(*told->story, fits_screen() ? kBriefLines : told->story->most_explained, style_);
+  if (!fits_screen()) return StoryText(*told->story, told->story->most_explained, style_);
+  const std::string above = BriefRunText(plan_, *kept_, style_) + ViolationText(plan_, *kept_, {}, style_);
+  const std::ptrdiff_t room = kScreenRows - kRowsAround - std::ranges::count(ForScreen(above), '\n');
+  return StoryText(*told->story, static_cast<std::size_t>(std::clamp(room, kFewestLines, kMostLines)), style_);
 }
 
 // A story needs a recording of the whole run. A long run gets its last lines instead.

@@ -28,14 +28,15 @@ absl::StatusOr<BuildComparison> CompareBuilds(const Experiment& experiment, cons
     past.resize(told.last_event);
     for (std::size_t i = 0; i < past.size(); ++i) past[i] = i + 1;
   }
-  BuildComparison found{.baseline = name,
-                        .result_then = baseline.result,
-                        .result_now = now.result,
-                        .parting = FindParting(baseline, now, past),
-                        .has_violation = has_violation,
-                        .is_plain = baseline.is_plain,
-                        .is_cut = baseline.is_cut || now.is_cut,
-                        .has_other_scenario = !baseline.is_plain && baseline.scenario != now.scenario};
+  BuildComparison found{
+      .baseline = name,
+      .result_then = baseline.result,
+      .result_now = now.result,
+      .parting = FindParting(baseline, now, past),
+      .has_violation = has_violation,
+      .is_plain = baseline.is_plain,
+      .is_cut = now.is_cut || (baseline.is_cut && baseline.steps.back().time <= now.steps.back().time),
+      .has_other_scenario = !baseline.is_plain && baseline.scenario != now.scenario};
   const StepDifference* const suspect = found.parting.suspect();
   if (suspect == nullptr || suspect->event == 0 || last != told.last_event || suspect->event > last) return found;
   if (suspect->event < last && causality.Compare(suspect->event, last) != clocks::Order::kBefore) return found;

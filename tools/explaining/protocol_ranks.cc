@@ -16,6 +16,7 @@ namespace {
 constexpr Scores kProof{100, 2};        // the facts and requests that show the violation
 constexpr Scores kSpans{99, 2};         // the way of the span
 constexpr Scores kNearFaults{98, 5};    // at the subject's nodes, while it exists
+constexpr Scores kLastRequest{96, 8};   // facts about the request whose result is wrong
 constexpr Scores kSameTopic{90, 5};     // facts about the same term, entry, request or session as the proof
 constexpr Scores kLosses{95, 12};       // of records
 constexpr Scores kHeard{91, 12};        // the last facts that the invariant listens to
@@ -46,7 +47,7 @@ class FactRanker : Ranking {
 
   void RankAll() {
     if (ending_.is_of_limit) return RankLimit();
-    if (ending_.is_violation) named_ = RequireVerdict(ending_.is_at_node ? ending_.event : UINT64_MAX);
+    if (ending_.is_violation) named_ = RequireVerdict(ViolatingEvent());
     story().trace ? RankSpans() : RankFactsAndRequests();
     if (ending_.is_violation || ending_.is_asked_for) RankSteps();
     Award(beside_named_, kBesideNamed);
@@ -68,6 +69,12 @@ class FactRanker : Ranking {
   }
 
  private:
+  // A node may have several events at the time of an early mistake. A check of the whole cluster has none.
+  [[nodiscard]] std::uint64_t ViolatingEvent() const {
+    const Places facts = Latest([](const Line& line) { return line.proves && line.is_heard; });
+    return !ending_.is_at_node ? UINT64_MAX : facts.empty() ? ending_.event : lines()[facts.front()].event;
+  }
+
   // The outage or the late span, a few requests that it hit, and the faults and elections of that time.
   void RankLimit() {
     if (story().trace) RankSpans();
@@ -135,6 +142,7 @@ class FactRanker : Ranking {
     for (const std::size_t at : Latest([](const Line& line) { return line.kind == Kind::kRequest && line.sequel; })) {
       if (lines()[*lines()[at].sequel].proves && !std::exchange(lines()[at].proves, true)) Award({at}, kProof);
     }
+    if (!proof.empty() && IsOfClient(lines()[proof.front()])) Award(About({proof.front()}), kLastRequest);
     Award(About(proof), kSameTopic);
     const Places heard = LastHeard();
     const bool names_facts = std::ranges::count_if(named_, [&](std::size_t at) { return lines()[at].is_heard; }) > 1;

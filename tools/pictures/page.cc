@@ -140,7 +140,7 @@ class RunDataWriter : DataWriter {
       const bool is_fault = line->kind == story::Kind::kFault || line->kind == story::Kind::kStop;
       out_.BeginObject();
       Number("event", line->event);
-      out_.Text("text", Displayable(story.Brief(*line)));
+      out_.Text("text", Displayable(story.Shortened(*line)));
       out_.Text("kind", std::string(1, LetterOf(*line)));
       out_.Text("tone", story::IsLoss(*line) ? "broken" : is_fault ? "fault" : line->proves ? "proves" : "");
       out_.EndObject();

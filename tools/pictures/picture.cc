@@ -216,8 +216,12 @@ std::uint64_t OddsRunsFor(const DefaultBudgets& efforts, const sim::Report& repo
   return options.odds.value_or(efforts.spare_runs && report.violation->event <= options.odds_up_to_events ? kRuns : 0);
 }
 
-// A picture marks the event that broke the rule, although the invariant has reported that later.
+// A picture marks the event that broke the rule, although the invariant has reported that later. A node may have
+// several events at that time, and the story knows which has the fact.
 void MoveToMistake(std::uint64_t event, PicturedRun& run) {
+  for (const story::Line& line : run.story->lines) {
+    if (line.proves && line.time == run.violation->details.cause_at) event = line.event;
+  }
   run.violation->event = event;
   run.violation->time = run.TimeOf(event);
   run.violation->node = run.violation->details.nodes.front();
@@ -248,7 +252,7 @@ absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const 
   run.violation = told->report.violation;
   if (run.violation) {
     run.violation->explanation = scenarios::Printable(SentenceOf(*run.violation));
-    if (options.question.empty() && told->last_event != run.violation->event) MoveToMistake(told->last_event, run);
+    if (options.question.empty() && told->last_event != run.violation->event) MoveToMistake(told->event_to_debug, run);
     run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
     run.steps.insert(std::ranges::upper_bound(run.steps, run.violation->event), run.violation->event);
     if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);

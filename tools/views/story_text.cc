@@ -66,11 +66,13 @@ std::string WithDecisiveValues(const std::string& text, const story::Story& stor
   return marked;
 }
 
-// On a terminal, a sentence goes on below itself.
+// A sentence goes on below itself. A width of 0 is no limit.
 std::string FittedSentence(const std::string& sentence, std::size_t width) {
   constexpr std::size_t kIndent = 23, kLeastRoom = 40;
   if (width < kIndent + kLeastRoom) return sentence;
-  return absl::StrJoin(WrappedRows(sentence, width - kIndent - 2, SIZE_MAX), "\n" + std::string(kIndent + 2, ' '));
+  std::vector<std::string> rows = WrappedRows(sentence, width - kIndent - 2, SIZE_MAX);
+  for (std::string& row : rows) row.resize(row.find_last_not_of(' ') + 1);
+  return absl::StrJoin(rows, "\n" + std::string(kIndent + 2, ' '));
 }
 
 // A handler of a protocol changes many fields, and its facts say what matters. After a restart, the fields are the
@@ -134,7 +136,7 @@ std::string ProgramsOfStory(const story::Story& story) {
 }
 
 std::string StoryText(const story::Story& story, std::size_t most, const Style& style) {
-  constexpr std::size_t kEventWidth = 7, kTimeWidth = 13;
+  constexpr std::size_t kEventWidth = 7, kTimeWidth = 13, kWidthOfMessages = 104;
   std::string text = StoryColumn("event", kEventWidth) + StoryColumn("time", kTimeWidth);
   const std::vector<const story::Line*> chosen = story.Choose(most);
   bool has_marks = false;
@@ -143,7 +145,8 @@ std::string StoryText(const story::Story& story, std::size_t most, const Style& 
     std::string time,
         told = scenarios::Printable(most == story::kAllLines ? story.Sentence(*line) : ShortSentence(story, *line));
     core::AppendDuration(time, line->time);
-    told = FittedSentence(told, ScreenWidth());
+    told = FittedSentence(
+        told, ScreenWidth() == 0 && line->detail == story::Detail::kStep ? kWidthOfMessages : ScreenWidth());
     const std::size_t unmarked = told.size();
     if (!line->proves && line->kind == story::Kind::kMessage) told = WithDecisiveValues(told, story, style);
     has_marks = has_marks || line->proves || (told.size() > unmarked && !style.color);

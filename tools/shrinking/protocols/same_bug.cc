@@ -83,8 +83,9 @@ SameBug::SameBug(const ShrinkOutcome& outcome, std::uint64_t budget) : monitor_(
   const absl::StatusOr<sim::Report> report = RunFile(file, UINT64_MAX);
   if (!Violates(report, monitor_)) return;
   if (!file.scenario().traces().tiers().empty()) allowed_flaws_ = StopFlawsOf(*report);
-  keeps_majority_ =
-      same_bug::IsAboutData(*report->violation) && !StopsMajority(*report, file.scenario().cluster().nodes());
+  const std::uint32_t members = file.scenario().cluster().nodes();
+  const bool can_lose_one = core::Majority(members) < members;
+  keeps_majority_ = can_lose_one && same_bug::IsAboutData(*report->violation) && !StopsMajority(*report, members);
   if (keeps_majority_) most_stopped_ = same_bug::StoppedNodes(*report);
   // Any correct pipeline loses spans once it is too small for its load.
   const bool is_of_losses = invariants::HasTraits(monitor_, invariants::kOfLosses);
