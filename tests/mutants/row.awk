@@ -54,7 +54,7 @@ function remark() {
   if (told != "" && killed) return "WORK TO DO: a hunt killed the mutant, so remove `Told: " told "`"
   if (told != "" && !length_of["fail"]) return "WORK TO DO: no conversation detects the bug either"
   if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: add a harder scenario, a stricter invariant, or `Harmless:` with a reason"
-  if (untold != "") return "WORK TO DO: `explain` leaves out what the verdict names: " untold
+  if (untold != "") return "WORK TO DO: the story lacks " untold ", although the verdict names that"
   rank = killed || told != "" ? 2 : 1
   if (control) return "no bug is planted: " length_of["pass"] " stories pass"
   if (harmless != "") return harmless

@@ -43,6 +43,9 @@ survived | makes '1 | F01 | bug | nobody |  | more than 20000 | 60.0 |  | costs 
 { survived && spoilt figure_8; } |
   makes '2 | F01 | bug | its stories |  | more than 20000 | 60.0 | figure_8 | costs time |' 0 '' 'costs time'
 
+{ killed vote-once swarm 7 && echo 'proof base=1 lines=9 untold='; } | makes '2 | F01 | bug | vote-once | swarm | 7 | 1.5 |  |  |' 0 ''
+{ killed vote-once swarm 7 && echo 'proof base=1 lines=9 untold=entry 7'; } | work 'the story lacks entry 7,' 0 ''
+
 survived | work 'add a harder scenario' 0 ''
 : | work 'the mutant was not hunted' 0 ''
 { killed vote-once swarm 7 && played figure_8 && spoilt figure_8_e; } | work 'the mutant passes the conversation figure_8 |' 0 ''

@@ -11,7 +11,7 @@ const xOf = (page, event) => page.evaluate((event) => viewer.diagram.frame.xOfEv
 const pixels = (page) => page.evaluate(() => document.getElementById("canvas").toDataURL());
 
 // The story and the verdict's sentence as `explain` prints them, without the asterisks around decisive values.
-// The page has these words too, whereas the JSON keeps every field of a message.
+// The page has these words too, whereas the JSON also keeps the middle of a long list.
 function printed(name) {
   const text = faultline(["explain", cause(name), "--no-odds"]);
   const lines = [...text.matchAll(/^ +\d+ +\d+\.\d+s [ *] (.*)$/gm)].map(([, line]) => line.replace(/\*([^ *]+)\*/g, "$1"));
@@ -27,7 +27,9 @@ for (const name of fs.readdirSync(cause("").replace(/\.seed$/, "")).map((file) =
     assert.ok((await xOf(page, Number(told.event))) < (await page.locator("#canvas").boundingBox()).width);
     const lines = await page.locator("#steps .lines > *").allTextContents();
     assert.equal(lines.pop(), `✕ ${words.sentence}`);
-    assert.deepEqual(lines, words.lines);
+    // The text of a long message goes on in further rows.
+    assert.deepEqual(lines.map((line, i) => (line.includes("{") ? line.slice(0, words.lines[i].length) : line)), words.lines);
+    lines.forEach((line, i) => assert.ok(!line.includes("{") || line.includes(" … ") || line === told.story[i].text, line));
     assert.equal(lines.length, told.story.length);
     const [steps, story] = [await page.locator("#steps").boundingBox(), await page.locator("#story").boundingBox()];
     assert.ok(steps.y >= story.y && steps.y + steps.height <= 768);

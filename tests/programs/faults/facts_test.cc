@@ -91,6 +91,33 @@ TEST_F(Facts, ADivergenceIsFoundAndItsStoryNamesTheEntries) {
               AllOf(ContainsRegex("n0 +appends entry 2 of term 1"), ContainsRegex("n1 +appends entry 2 of term 1")));
 }
 
+TEST_F(Facts, AStoryHasEveryFactOfTheViolatingEventAndTheNodesOwnCompaction) {
+  Run(1,
+      {Leader(), Lives({Follower("compact index=1; term term=3"), "term term=1; snapshot index=1 term=1; recovered"}),
+       Follower()},
+      kOfRaft, kKillN1);
+  EXPECT_THAT(Exits(0, "explain s.seed --allow-programs"),
+              AllOf(HasSubstr("n1 entered term 1 after it had been in term 3"),
+                    HasSubstr("n1 restores a snapshot of entry 1"), HasSubstr("n1 compacts its log up to entry 1")));
+}
+
+TEST_F(Facts, AStoryOfAStallEndsWithEachNodesState) {
+  Run(1, {Leader("term term=2"), Follower("term term=3"), "recovered; $ sleep 9; term term=1"});
+  EXPECT_THAT(
+      Exits(0, "explain s.seed --allow-programs"),
+      AllOf(HasSubstr("n1 is in term 3, with its last entry 1, no snapshot and the commit index 1"),
+            HasSubstr("n2 is in term 1, with its last entry 0"), HasSubstr("no election has succeeded since 1.0")));
+}
+
+TEST_F(Facts, AStoryOfAMatchIndexHasTheNextIndex) {
+  const std::string first = "recovered; term term=1; vote term=1 for=n0; $ sleep 1; append index=1 term=1 digest=a;";
+  Run(1, {first + "leader term=1; $ sleep 1; match follower=n1 index=1; match follower=n1 index=0 next=1", first},
+      kWithCommits);
+  EXPECT_THAT(Exits(0, "explain s.seed --allow-programs"),
+              AllOf(HasSubstr("up to entry 1, and will send it entry 2 next"),
+                    HasSubstr("up to entry 0, and will send it entry 1 next")));
+}
+
 TEST_F(Facts, TwoChecksOfOneInvariantAreTwoFailures) {
   const auto signature = [&](const std::string& of_follower) {
     Run(1, {Leader("append index=2 term=1 digest=b; append index=3 term=3 digest=c"),

@@ -1,7 +1,9 @@
 // The output of `run` on a terminal, which script(1) provides.
 #include <algorithm>
 #include <string>
+#include <vector>
 
+#include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/program.h"
@@ -37,6 +39,43 @@ TEST(Screen, ListsOnlyTheInvariantsThatDidNotHold) {
   EXPECT_THAT(screen, ContainsRegex("trace-completeness +inconclusive"));
   EXPECT_THAT(screen, Not(HasSubstr("election-safety")));
   EXPECT_THAT(Screen("flagship --verbose"), HasSubstr("election-safety"));
+}
+
+// Words are what a pipe gets, so no line is broken inside one.
+TEST(Screen, BreaksReportsHelpAndErrorsAtWords) {
+  const auto words = [](const std::string& text) {
+    std::vector<std::string> all = absl::StrSplit(text, absl::ByAnyChar(" \r\n"), absl::SkipEmpty());
+    std::erase_if(all, [](const std::string& word) { return word == "\\" || word == "#"; });
+    return all;
+  };
+  for (const int columns : {50, 80}) {
+    for (const std::string arguments :
+         {"run flagship --progress never", "--help", "explain --help", "list faults", "run quiet --sed 1"}) {
+      const std::string screen = OnTerminal(columns, FAULTLINE_PROGRAM " " + arguments);
+      EXPECT_EQ(words(screen), words(harness::Faultline(arguments).out));
+      for (const absl::string_view line : absl::StrSplit(screen, "\r\n")) {
+        const auto is_first_byte = [](char byte) { return (static_cast<unsigned char>(byte) & 0xC0U) != 0x80U; };
+        EXPECT_LE(std::ranges::count_if(line, is_first_byte), columns) << line;
+      }
+    }
+  }
+}
+
+TEST(Screen, KeepsCommandsJsonAndScenariosUsable) {
+  EXPECT_THAT(OnTerminal(40, FAULTLINE_PROGRAM " run flagship"),
+              HasSubstr("faultline run flagship \\\r\n              --seeds 45..144"));
+  for (const std::string arguments : {"run quiet --format json --progress never", "list flagship"}) {
+    std::string screen = OnTerminal(40, FAULTLINE_PROGRAM " " + arguments);
+    std::erase(screen, '\r');
+    EXPECT_EQ(screen, harness::Faultline(arguments).out);
+  }
+}
+
+TEST(Report, OfTheFlagshipHasNoLongListAndNoRiddle) {
+  EXPECT_THAT(harness::Faultline("run flagship").out,
+              testing::AllOf(ContainsRegex("behind .* during faults of [0-9]+ kinds\n"),
+                             HasSubstr("faults spared some nodes, so that enough disks stay intact"),
+                             Not(HasSubstr("faults["))));
 }
 
 // Neither command can finish before it is stopped.

@@ -29,7 +29,7 @@ TEST_F(Notes, NameTheField) {
       {"workload.clients=0", "workload.clients: 0 means the default"},
       {"'faults[0].lasts=1h'", "faults[0].lasts: crash was cut short when the fault phase ended at 3s (run.duration)"},
       {"'faults[0].at=3s'", "faults[0].at: crash never began"},
-      {"'faults[0].targets=all' --set run.keep_quorum=true", "run.keep_quorum: kept faults[0] from hitting some nodes"},
+      {"'faults[0].targets=all' --set run.keep_quorum=true", "run.keep_quorum: faults[0] (crash) spared some nodes"},
       {"cluster.network.reorder_delay=1s", "cluster.network.reorder_delay: has no effect"},
       {"cluster.exports.loss=5%", "cluster.exports: has no effect"},
       {"run.warm_up=1s", "run.warm_up: has no effect"},
