@@ -16,8 +16,8 @@
 //   proof base=1 lines=14 untold=entry 7
 //   story name=figure_8 outcome=fails what=line 12: …
 //
-// `again` is the number of 64 unrelated seeds with which the shrunk run violates the same invariant. `proof` is about
-// what `explain` tells of the finding, shrunk if it was: its number of lines, and what the verdict names and they lack.
+// `again` is the number of 64 unrelated seeds with which the shrunk run violates the same invariant. `proof` describes
+// the story of the finding, after any shrinking. It has the number of lines, and the verdict's names that they lack.
 #include "tests/mutants/hunter.h"
 
 #include <sys/resource.h>

@@ -64,6 +64,16 @@ int WriteSteps(const ExplainOptions& options, const ChosenRun& run) {
   return written.ok() ? kAsExpected : PrintErrors(written);
 }
 
+// The engine numbers the machines of client programs like nodes.
+std::vector<std::string> NamesOfMachines(const Explanation& told) {
+  if (!told.story) return told.report.node_names;
+  std::vector<std::string> names;
+  names.reserve(told.story->nodes + told.story->client_machines);
+  for (story::Lane lane = 0; lane < told.story->nodes + told.story->client_machines; ++lane)
+    names.push_back(told.story->NameOf(lane));
+  return names;
+}
+
 // The story comes first, so that the differences are the last thing on the screen.
 int ExplainBeside(const ExplainOptions& options, const ChosenRun& run) {
   const absl::StatusOr<StepRecording> baseline = LoadBaseline(options);
@@ -80,7 +90,7 @@ int ExplainBeside(const ExplainOptions& options, const ChosenRun& run) {
     Print(ExplanationJson(*told, [&](FieldWriter& out) { WriteParting(*found, out); }));
   } else {
     Print((found->has_violation ? ExplainedStory(*told, false, style) : "") +
-          PartingText(*found, told->report.node_names, options.output.verbose, style));
+          PartingText(*found, NamesOfMachines(*told), options.output.verbose, style));
   }
   const bool is_gone = !found->has_violation && !run.recorded_violation.empty() && options.run.sets.empty();
   return is_gone ? kUnexpected : kAsExpected;
@@ -181,16 +191,23 @@ void DescribeExplain(Command& command) {
   command.Add("--event N[,M]", events, "how event N came about; with M, which of the two happened before the other")
       .SplitAt(',');
   command.Group("Two builds");
+  auto& baseline = command.Variable<std::optional<std::string>>();
+  auto& recording = command.Variable<std::optional<std::string>>();
   command
-      .Add("--baseline PROGRAM|FILE", options.baseline,
+      .Add("--baseline PROGRAM|FILE", baseline,
            "show the steps in which this run differs from that of an earlier build, or from its recording")
       .Excludes({"--steps", "--odds", "--event", "--span", "--trace"});
   command
-      .Add("--recording FILE", options.recording,
+      .Add("--recording FILE", recording,
            "only write the run's steps, for the --baseline of a later build; - is standard output")
       .Excludes({"--baseline"});
   command.AddOutput(options.output, "list the whole causal past; for programs, a span or a trace, every line");
   command.Then([&] {
+    if (baseline == "" || recording == "")
+      return absl::InvalidArgumentError(std::string(baseline ? "--baseline" : "--recording") +
+                                        ": want a path, got \"\"");
+    options.baseline = baseline.value_or("");
+    options.recording = recording.value_or("");
     options.file = FileOfRun(options.file);
     options.odds = no_odds ? 0 : odds.value_or(options.odds);
     options.odds_of_programs = odds.has_value();

@@ -16,7 +16,7 @@ struct BuildComparison {
   std::string result_then, result_now;  // as in StepRecording; the first is empty for a plain recording
   Parting parting;
   // The deliveries by which the suspect's influence reached the violation, and then the violating step. Empty: there is
-  // no suspect, or it influenced only what the violation was compared with.
+  // no suspect, or it influenced only the other facts that the invariant compared.
   std::vector<RecordedStep> chain{};
   bool has_violation = false;
   bool is_plain = false;

@@ -1,7 +1,7 @@
 // Mistake: the event that broke a rule, if its invariant reports that only later.
 //
-// Some invariants give the time and the node of the mistake. For one that judges the state at the end of the run, the
-// run is repeated with a copy of it, whose final check is made after earlier and earlier facts.
+// Some invariants give the time and the node of the mistake. Others judge the state at the end of the run.
+// Then the run is repeated, and a copy of the invariant makes its final check after earlier facts.
 #pragma once
 
 #include <cstdint>

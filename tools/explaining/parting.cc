@@ -162,6 +162,7 @@ class Comparison {
     StepDifference& difference = found_.emplace_back(StepDifference{.event = step.event,
                                                                     .time = step.time,
                                                                     .input = step.input,
+                                                                    .input_then = old.input,
                                                                     .before = before,
                                                                     .is_first = found_.empty(),
                                                                     .is_in_past = !past_.empty() && IsRelevant(step)});

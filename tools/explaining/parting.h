@@ -27,12 +27,12 @@ struct StepDifference {
     Side side{};
     std::string text;
   };
-  // What had differed before the step.
+  // The difference that preceded the step.
   enum class Before : std::uint8_t { kNothing, kState, kInput };
 
   std::uint64_t event = 0;  // of this build
   core::Duration time{};
-  std::string input{};
+  std::string input{}, input_then{};
   std::vector<Effect> effects{};
   std::vector<RecordedStep> behind{};  // of a sync, without their effects
   Before before{};

@@ -25,6 +25,7 @@ constexpr Scores kQuorum{91, 4};        // earlier messages of that type that ch
 constexpr Scores kPeerSteps{86, 6};     // without a proof: how others handle the messages of the blamed nodes
 constexpr Scores kFinalStates{92, 10};  // of nodes that are stuck
 constexpr Scores kCheckpoints{87, 8};   // the last before a restart or the end
+constexpr Scores kRestored{94, 1};
 constexpr Scores kLastChanges{87, 5};   // the steps that last changed each field of a blamed node
 constexpr Scores kCauses{79, 4};        // the steps behind the other chosen facts
 constexpr Scores kOwnSteps{83, 3};      // without a proof: the last steps of the blamed nodes
@@ -326,7 +327,12 @@ class FactRanker : Ranking {
       if (line.kind == Kind::kStop) std::erase_if(known, [&](const auto& key) { return IsAt(line, key.first); });
       if (line.detail == Detail::kCheckpoint && known.emplace(line.lanes.front(), line.type).second) last.push_back(at);
     }
-    Award(last, kCheckpoints);
+    // They matter most if the node has restarted from one.
+    const auto is_restored = [&](std::size_t at) {
+      return lines()[at].kind == Kind::kFact && !lines()[at].causes.empty() &&
+             lines()[lines()[at].causes.front()].kind == Kind::kStart;
+    };
+    Award(last, std::ranges::any_of(last, is_restored) ? kRestored : kCheckpoints);
   }
 
   static void AddIfNew(std::size_t at, Places& places) {

@@ -80,7 +80,9 @@ void AddOutputs(const Timeline& timeline, std::vector<RecordedStep>& steps) {
   }
 }
 
-std::vector<RecordedStep> StepsOf(const Timeline& timeline) {
+// The lines of programs already tell what they send and write.
+std::vector<RecordedStep> StepsOf(const sim::Report& report) {
+  const Timeline& timeline = *report.timeline;
   std::vector<RecordedStep> steps;
   steps.reserve(timeline.events.size());
   const story::StepIndex index(timeline, 0, timeline.events.size() - 1);
@@ -89,7 +91,7 @@ std::vector<RecordedStep> StepsOf(const Timeline& timeline) {
     AddLines(event, step);
     if (story::SyncIn(event) != nullptr) step.behind = index.Behind(event.places.front(), step.event);
   }
-  AddOutputs(timeline, steps);
+  if (!report.programs) AddOutputs(timeline, steps);
   for (RecordedStep& step : steps) std::ranges::stable_sort(step.effects, {}, &StepEffect::kind);
   return steps;
 }
@@ -244,17 +246,23 @@ absl::StatusOr<RecordedSteps> RecordSteps(const Experiment& experiment, std::uin
   if (!report.ok()) return report.status();
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment, seed);
   if (!drawn.ok()) return drawn.status();
+  const bool is_cut = report->exhausted_events && report->events >= kMostRecordedSteps;
+  const absl::StatusOr<sim::Report> whole =
+      is_cut ? Run(experiment, {.seed = seed, .extras = {.seeks_causes = false}}) : sim::Report{};
+  if (!whole.ok()) return whole.status();
+  // A scenario of programs has the files that they run, which are the very change.
+  const std::string scenario = report->programs ? "" : scenarios::PrintText(drawn->scenario.proto);
   StepRecording recording{.release = ReleaseOf(Version()),
-                          .scenario = core::ToHex(core::FingerprintOf(scenarios::PrintText(drawn->scenario.proto))),
+                          .scenario = core::ToHex(core::FingerprintOf(scenario)),
                           .seed = seed,
-                          .result = step_recording::ResultOf(*report),
-                          .is_cut = report->exhausted_events && report->events >= kMostRecordedSteps,
+                          .result = step_recording::ResultOf(is_cut ? *whole : *report),
+                          .is_cut = is_cut,
                           .is_plain = is_plain};
   if (is_plain) {
     for (const std::string& line : report->recording) step_recording::AddPlainLine(line, recording.steps);
   } else if (report->timeline && !report->timeline->events.empty()) {
     recording.fields = report->timeline->fields;
-    recording.steps = step_recording::StepsOf(*report->timeline);
+    recording.steps = step_recording::StepsOf(*report);
   }
   if (recording.steps.empty()) return absl::FailedPreconditionError("this run has no steps that could be recorded");
   step_recording::MakePrintable(recording.steps);

@@ -22,7 +22,7 @@ std::vector<std::string> IdleSettings(const std::string& file, const std::vector
     const absl::StatusOr<sim::Report> without =
         Run(*experiment, {.seed = report.seed, .stop = stop, .extras = {.confirms = false, .seeks_causes = false}});
     if (!without.ok() || without->digest != report.digest) continue;
-    sentences.push_back(absl::StrCat("--set ", ShellQuoted(sets[place]), " changes nothing in this run of ",
+    sentences.push_back(absl::StrCat("--set ", ShellQuoted(sets[place]), " changes no event in this run of ",
                                      Count(experiment->scenario.plan.nodes, "node"), " and ",
                                      Count(report.events, "event"), ", so try it on the scenario too"));
   }

@@ -1,4 +1,4 @@
-// Idle settings: the --set options of `replay` that change nothing in a seed file's run.
+// Idle settings: the --set options of `replay` that change no event of a seed file's run.
 //
 // A file that still fails seems to refute a fix. That is wrong if the file is too small for the setting to matter.
 #pragma once

@@ -53,7 +53,11 @@ std::string EffectsText(const StepDifference& step, bool verbose, const Style& s
 std::string DifferenceText(const StepDifference& step, const BuildComparison& found, bool verbose, const Style& style) {
   std::string text =
       absl::StrCat("differs       ", When(step.event, step.time), ": ", Circumstances(step, found), "\n");
-  if (!found.is_plain) absl::StrAppend(&text, "  ", verbose ? step.input : story::WithShortLists(step.input, {}), "\n");
+  if (step.input != step.input_then) {
+    text += style.Good("- " + step.input_then) + "\n" + style.Bad("+ " + step.input) + "\n";
+  } else if (!found.is_plain) {
+    absl::StrAppend(&text, "  ", verbose ? step.input : story::WithShortLists(step.input, {}), "\n");
+  }
   for (const RecordedStep& cause : step.behind) {
     absl::StrAppend(&text, "  ", &cause == &step.behind.front() ? "for" : "or for", " event ", Grouped(cause.event),
                     ": ", story::WithShortLists(cause.input, {}), "\n");
@@ -107,7 +111,8 @@ std::vector<std::string> Cautions(const BuildComparison& found) {
   if (found.is_cut) cautions.push_back("only the first " + Count(kMostRecordedSteps, "event") + " were compared");
   if (found.is_plain) {
     cautions.emplace_back(
-        "this recording names neither its release nor its seed, and lacks what steps send, write and change; that of "
+        "this recording names neither its release nor its seed, and lacks the sends, records and changes of steps; "
+        "that of "
         "`explain --recording` has them");
   }
   return cautions;
@@ -119,6 +124,7 @@ void WriteDifference(const StepDifference& step, FieldWriter& out) {
   out.Whole("event", step.event);
   out.Time("time_ns", step.time);
   out.Text("input", step.input);
+  out.Text("baseline_input", step.input_then);
   out.Flag("first", step.is_first);
   out.Flag("in_causal_past", step.is_in_past);
   out.Text("differed_before", kBefore.at(static_cast<std::size_t>(step.before)));
@@ -143,8 +149,10 @@ std::string PartingText(const BuildComparison& found, const std::vector<std::str
   const Parting& parting = found.parting;
   std::string text;
   if (parting.is_empty()) {
-    text +=
-        found.has_violation ? "same          no step differs up to the violation\n" : "same          no step differs\n";
+    const char* const where = found.is_cut          ? " among those compared"
+                              : found.has_violation ? " up to the violation"
+                                                    : "";
+    absl::StrAppend(&text, "same          no step differs", where, "\n");
   } else if (!parting.differences.empty()) {
     text += absl::StrCat(own::kIndent, "- only the baseline does that; + only this build does\n");
   }

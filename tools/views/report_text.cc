@@ -188,7 +188,13 @@ std::string TransactionLines(const sim::TransactionCounts& counts) {
   return Label("committed") + CommitsText(counts) + "\n" + Label("blocked") + BlockedText(counts) + "\n";
 }
 
-std::string Moment(const sim::Report& report) {
+// A swarm draws its own number.
+std::uint32_t NodesIn(const sim::Plan& plan, const sim::Report& report) {
+  const auto drawn = std::ranges::find(report.drawn.rbegin(), report.drawn.rend(), "nodes", &core::Parameter::key);
+  return drawn == report.drawn.rend() ? plan.nodes : static_cast<std::uint32_t>(std::stoul(drawn->value));
+}
+
+std::string Moment(const sim::Plan& plan, const sim::Report& report) {
   sim::Violation violation = *report.violation;
   if (report.programs && violation.node) {  // clients have no number among the nodes
     const auto& nodes = report.programs->nodes;
@@ -196,7 +202,13 @@ std::string Moment(const sim::Report& report) {
       violation.node.reset();
   }
   std::string text = "at event " + Grouped(violation.event) + " (";
-  if (violation.node) text += NameOfNode(report.node_names, core::Number(*violation.node)) + ", ";
+  if (violation.node) {
+    const std::uint32_t number = core::Number(*violation.node);
+    const bool is_client = !report.programs && report.requests && !report.spans && number >= NodesIn(plan, report);
+    text += (is_client ? core::Text(core::ClientId{number - NodesIn(plan, report)})
+                       : NameOfNode(report.node_names, number)) +
+            ", ";
+  }
   return text + Seconds(violation.time) + ")" + EarlierCauseText(violation);
 }
 
@@ -542,7 +554,7 @@ std::string ViolationText(const sim::Plan& plan, const sim::Report& report, cons
                           const Style& style) {
   const sim::Violation& violation = *report.violation;
   std::string text = "\n" + style.Bad("VIOLATED") + "  " + violation.monitor + "  in " + plan.name + ", seed " +
-                     std::to_string(report.seed) + ", " + Moment(report) + "\n  " +
+                     std::to_string(report.seed) + ", " + Moment(plan, report) + "\n  " +
                      scenarios::Printable(SentenceOf(violation)) + "\n" + StackText(violation);
   if (!tail.empty()) text += "  the last " + Count(tail.size(), "line") + " of the recording:\n";
   for (const std::string& line : tail) text += "    " + Readable(line) + "\n";
@@ -553,8 +565,8 @@ std::string SeedLine(const sim::Plan& plan, const sim::Report& report, const Sty
   std::string line = "  seed " + Padded(std::to_string(report.seed), 8) +
                      Painted(report.outcome, Padded(VerdictWords(plan, report), kVerdictWidth), style);
   if (report.violation) {
-    line +=
-        report.violation->monitor + " " + Moment(report) + "  " + scenarios::Printable(SentenceOf(*report.violation));
+    line += report.violation->monitor + " " + Moment(plan, report) + "  " +
+            scenarios::Printable(SentenceOf(*report.violation));
   }
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (!shortfall.monitor.empty()) line += shortfall.monitor + "  " + scenarios::Printable(shortfall.text) + "  ";

@@ -26,14 +26,15 @@ struct Word {
   std::string_view gap, text;
 };
 
-// In a command, a quoted argument is one word.
+// In a command, a quoted argument is one word. In a sentence, a command in backquotes is.
 std::vector<Word> WordsIn(std::string_view line, bool is_command) {
   std::vector<Word> words;
   for (std::size_t begin = line.find_first_not_of(' '); begin != std::string_view::npos;
        begin = line.find_first_not_of(' ')) {
     std::size_t end = begin;
     for (; end < line.size() && line[end] != ' '; ++end) {
-      const std::size_t closing = is_command && line[end] == '\'' ? line.find('\'', end + 1) : std::string_view::npos;
+      const char quote = is_command ? '\'' : '`';
+      const std::size_t closing = line[end] == quote ? line.find(quote, end + 1) : std::string_view::npos;
       if (closing != std::string_view::npos) end = closing;
     }
     words.push_back({line.substr(0, begin), line.substr(begin, end - begin)});
@@ -68,7 +69,7 @@ void AppendWrapped(std::string_view line, std::size_t width, bool is_command, st
     std::string gap(word.gap);
     if (column > indent && (begins_comment || column + gap.size() + ColumnsIn(word.text) > room)) {
       out.append(is_code ? kContinued : "").append("\n");
-      gap = std::string(indent, ' ') + (is_comment ? "# " : "");
+      gap = std::string(std::min(indent, room - std::min(room, ColumnsIn(word.text))), ' ') + (is_comment ? "# " : "");
       column = 0;
     }
     is_comment = is_comment || begins_comment;

@@ -14,7 +14,7 @@
 
 namespace tools {
 
-// A word that is wider than the terminal stays whole. With a width of 0, nothing changes.
+// A long word stays whole, and is indented less. With a width of 0, nothing changes.
 std::string Wrapped(std::string_view text, std::size_t width,
                     absl::FunctionRef<bool(std::string_view line)> has_command);
 

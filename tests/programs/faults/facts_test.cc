@@ -92,10 +92,10 @@ TEST_F(Facts, ADivergenceIsFoundAndItsStoryNamesTheEntries) {
 }
 
 TEST_F(Facts, AStoryHasEveryFactOfTheViolatingEventAndTheNodesOwnCompaction) {
-  Run(1,
-      {Leader(), Lives({Follower("compact index=1; term term=3"), "term term=1; snapshot index=1 term=1; recovered"}),
-       Follower()},
-      kOfRaft, kKillN1);
+  const std::string in_one_write =
+      R"($ printf '%s\n%s\n' '{"fact":"term","term":1}' '{"fact":"snapshot","index":1,"term":1}')"
+      " >>$ANTITHESIS_SDK_LOCAL_OUTPUT";
+  Run(1, {Leader(), Follower("compact index=1; term term=3; $ sleep 1;" + in_one_write), Follower()});
   EXPECT_THAT(Exits(0, "explain s.seed --allow-programs"),
               AllOf(HasSubstr("n1 entered term 1 after it had been in term 3"),
                     HasSubstr("n1 restores a snapshot of entry 1"), HasSubstr("n1 compacts its log up to entry 1")));

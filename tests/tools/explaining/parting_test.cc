@@ -143,7 +143,7 @@ TEST_F(Baseline, TheSameBuildDoesNotDiffer) {
 TEST_F(Baseline, ARecordingOfRunShowsLessAndSaysSo) {
   Faultline("run s.txtpb --seed 1 --recording plain " + kFix);
   EXPECT_THAT(Exits(0, "explain s.txtpb --seed 1 --baseline plain"),
-              AllOf(ContainsRegex("\n(differs|parts) "), HasSubstr("lacks what steps send, write and change")));
+              AllOf(ContainsRegex("\n(differs|parts) "), HasSubstr("lacks the sends, records and changes")));
 }
 
 TEST_F(Baseline, AStepShowsItsRecordsAndTimers) {
@@ -170,6 +170,13 @@ TEST_F(Baseline, RefusesAnotherReleaseAnotherSeedAndOtherFiles) {
   EXPECT_THAT(refusal("cut"), HasSubstr("record it again"));
   EXPECT_THAT(refusal("s.txtpb"), HasSubstr("s.txtpb:1: want a program, or a file that --recording has written"));
   Exits(3, "explain s.txtpb --recording s.txtpb");
+  EXPECT_THAT(refusal("''"), HasSubstr("--baseline: want a path"));
+}
+
+TEST_F(Baseline, ALongRunKeepsItsResultAndSaysThatItsEndWasNotCompared) {
+  const std::string run = "explain sync_off --set 'faults[0].at=400s' --set run.duration=402s --set workload.think=1ms";
+  EXPECT_THAT(Exits(0, run + " --set cluster.disk.sync_latency=20s --baseline " FAULTLINE_PROGRAM),
+              AllOf(HasSubstr("no step differs among those compared"), Not(HasSubstr("violates nothing"))));
 }
 
 TEST_F(Baseline, MergeNamesTheCommandForItsClearestRun) {

@@ -1,4 +1,4 @@
-// A story proves its verdict: it has what the verdict names, and ends at the event that broke the rule.
+// A story proves its verdict: it has the verdict's names, and ends at the event that broke the rule.
 #include <chrono>
 #include <string>
 #include <vector>
@@ -75,6 +75,10 @@ TEST_F(Proofs, AStaleReadShowsTheCommitThatItMissedAndCutsNoField) {
               AllOf(HasSubstr("although entry 178 was committed"), HasSubstr("n1 commits up to entry 178 in term 2"),
                     HasSubstr("n0 gets request c4#36"), HasSubstr("HeartbeatReply{t1 Round{2 0")));
   EXPECT_THAT(told, AllOf(Not(HasSubstr("{…}")), Not(HasSubstr("had not synced")), Not(HasSubstr("gets request c8"))));
+}
+
+TEST_F(Proofs, AClientIsNotNamedLikeANode) {
+  EXPECT_THAT(Exits(1, "run stale.txtpb --seed 4"), HasSubstr("at event 3,569 (c1, "));
 }
 
 TEST_F(Proofs, ThePageAndTheDebugLineMarkTheMistakeAndNotTheEnd) {

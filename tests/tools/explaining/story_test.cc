@@ -163,9 +163,11 @@ TEST(Stories, MembersThatShareAQueuesFileAreNotRefused) {
 
 TEST(Stories, AStepHasItsMessageAndItsEffects) {
   const Workspace here;
-  EXPECT_THAT(here.Exits(0, "explain --no-odds " + Cause("raft_votes")),
-              AllOf(ContainsRegex("n1 restarts\n +the restart has changed [^\n]*voted_for: n1 -> -"),
-                    Not(HasSubstr("sends Vote"))));
+  EXPECT_THAT(
+      here.Exits(0, "explain --no-odds " + Cause("raft_votes")),
+      AllOf(ContainsRegex("n1 restarts\n +the restart has changed [^\n]*voted_for: n1 -> -"),
+            ContainsRegex("voted_for: - -> n0; sends Vote\\{t1 granted\\} to n0"),  // only the violating step has them
+            Not(ContainsRegex("sends Vote.*sends Vote")), Not(HasSubstr("sends RequestVote"))));
   EXPECT_THAT(
       here.Exits(0, "explain --no-odds --format json " + Cause("raft_votes")),
       ContainsRegex("n1 hears from n0: RequestVote[^}]*}[^}]*voted_for: - -> n0; sends Vote.t1 granted. to n0"));

@@ -54,8 +54,8 @@ TEST_F(SameBug, NeedsOnlyOneNodeIfTheOriginalStoppedAMajority) {
 TEST_F(SameBug, ReplaySaysWhichSettingChangesNothing) {
   Exits(1, "run acks.txtpb --set cluster.nodes=1 --save one.seed");
   EXPECT_THAT(Exits(1, "replay one.seed --expect holds --set cluster.config.acks=3 --set cluster.exports.latency=7ms"),
-              AllOf(HasSubstr("--set cluster.config.acks=3 changes nothing in this run of 1 node"),
-                    Not(HasSubstr("latency=7ms changes nothing"))));
+              AllOf(HasSubstr("--set cluster.config.acks=3 changes no event in this run of 1 node"),
+                    Not(HasSubstr("latency=7ms changes no event"))));
 }
 
 TEST_F(SameBug, TheStorySaysThatTheAcknowledgementIsOnItsWay) {
