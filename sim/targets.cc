@@ -242,7 +242,7 @@ std::string NearestTarget(std::string_view target, std::uint32_t members, const 
   for (const RoleTarget& role : kRoleTargets) known.emplace_back(role.target.name);
   const std::string_view nearest = core::Nearest(target, known);
   // "non_leader" contains a role, and means another.
-  return !nearest.empty() && core::EditDistance(target, nearest) <= 2 ? offer(std::string(nearest)) : "";
+  return !nearest.empty() && core::EditDistance(target, nearest) <= 1 ? offer(std::string(nearest)) : "";
 }
 
 }  // namespace

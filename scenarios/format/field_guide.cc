@@ -135,10 +135,11 @@ ParametersOfProtocol parameters_of_protocol = nullptr;
 enum class Form : std::uint8_t { kUnknown, kBlock, kFlag, kCount, kShare, kDuration };
 
 Form FormOf(std::string_view value) {
-  if (value.size() > 1 && (value.front() == '"' || value.front() == '\'')) value = value.substr(1, value.size() - 2);
+  const bool is_quoted = value.size() > 1 && (value.front() == '"' || value.front() == '\'');
+  if (is_quoted) value = value.substr(1, value.size() - 2);
   if (value.starts_with('{')) return Form::kBlock;
   if (value == "true" || value == "false") return Form::kFlag;
-  if (core::ParseCount(value).ok()) return Form::kCount;
+  if (core::ParseCount(value).ok()) return is_quoted ? Form::kUnknown : Form::kCount;  // "10" may be a percentage
   if (value.ends_with('%')) return Form::kShare;
   return core::ParseBetween(value).ok() ? Form::kDuration : Form::kUnknown;
 }
@@ -220,6 +221,16 @@ bool IsOfScenario(const Descriptor& type, const std::string& block) {
          });
 }
 
+// The parameters of the scenario's own protocol, as --set names them.
+void OfferConfig(const faultline::scenarios::Scenario& scenario, std::vector<Offer>& offers) {
+  if (parameters_of_protocol == nullptr) return;
+  for (const Described& parameter : parameters_of_protocol(scenario.cluster().protocol())) {
+    const std::string path = "cluster.config." + parameter.name;
+    offers.push_back(
+        {{parameter.name, "", "", -kPerLevel, true}, path, {path, parameter.description}, FormOf(parameter.context)});
+  }
+}
+
 std::vector<Offer> OffersIn(const Message& message, const std::string& block, std::string_view guess) {
   if (!IsOfScenario(*message.GetDescriptor(), block)) return {};
   std::vector<Offer> offers = ParametersOf(message, guess);
@@ -234,6 +245,8 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
              ClosestInMeaning(subject, {whole}, 1).empty();
     });
   }
+  if (const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message))
+    OfferConfig(*scenario, offers);
   if (block != "cluster") return offers;
   const auto* const cluster = dynamic_cast<const faultline::scenarios::Cluster*>(&message);
   if (cluster != nullptr && parameters_of_protocol != nullptr) {
@@ -334,7 +347,9 @@ std::vector<Offer> MeantIn(const Message& message, const std::string& block, std
   thread_local std::map<std::vector<std::string>, std::vector<Offer>> known;
   if (known.size() > kMostKept) known.clear();
   const auto* const fault = dynamic_cast<const faultline::scenarios::Fault*>(&message);
-  const auto* const cluster = dynamic_cast<const faultline::scenarios::Cluster*>(&message);
+  const auto* const scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message);
+  const auto* const cluster =
+      scenario != nullptr ? &scenario->cluster() : dynamic_cast<const faultline::scenarios::Cluster*>(&message);
   const auto [place, is_new] =
       known.try_emplace({std::string(message.GetTypeName()), block, std::string(name), absl::StrJoin(names, " "),
                          value.starts_with('{') ? std::string(value) : absl::StrCat(static_cast<int>(FormOf(value))),

@@ -33,8 +33,8 @@ std::string FieldListing(const std::vector<FieldEntry>& fields);
 // The problem of a field that `message`, the block at `block`, lacks: the likely names, and the fields that it has.
 // Unless the name is only misspelt or misplaced, indented lines follow and say what each of those means.
 // `others` are further names that are valid there. The text is printable.
-// `value` is what follows the name, or "{" and the first word of a block. It rules out fields of another form: "30%" is
-// no duration.
+// `value` is the text after the name, or "{" and the first word of a block. It rules out fields of another form: "30%"
+// is no duration.
 std::string UnknownFieldText(const google::protobuf::Message& message, std::string_view block, std::string_view name,
                              const std::vector<std::string>& others = {}, std::string_view value = {});
 // The first of those suggestions, if it is a field of this block. Otherwise null.

@@ -173,7 +173,7 @@ std::vector<scenarios::Described> OptionsOf(const CLI::App& command) {
 
 // "; --seed is an option of `faultline run` and ...", or nothing.
 std::string OtherCommandsWith(const CLI::App& root, const std::string& option) {
-  constexpr std::size_t kMostNamed = 2;
+  constexpr std::size_t kMostNamed = 3;
   std::vector<std::string> commands;
   for (const CLI::App* command : root.get_subcommands({})) {
     const bool has_it = std::ranges::count(OptionsOf(*command), option, &scenarios::Described::name) > 0;

@@ -134,6 +134,12 @@ std::string BashCompletion(const ProgramPage& page) {
          "  local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]} command=${COMP_WORDS[1]} "
          "words\n"
          "  [ \"$COMP_CWORD\" -gt 1 ] || command=\n"
+         "  # bash splits words at \"=\". Of the settings, only the protocol has known values.\n"
+         "  if [ \"$current\" = = ] || [ \"$previous\" = = ]; then\n"
+         "    [ \"$current\" = = ] && current= || previous=${COMP_WORDS[COMP_CWORD-2]}\n"
+         "    [[ $previous == --* ]] || { command=run; previous=--${previous##*.}; }\n"
+         "    [[ $previous == --protocol || ${COMP_WORDS[*]} == *\" $previous =\"* ]] || return 0\n"
+         "  fi\n"
          "  case \"$command $previous\" in\n" +
          values +
          "    *)\n"

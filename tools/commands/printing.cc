@@ -20,10 +20,11 @@ namespace {
 
 // A command in backquotes is part of a sentence.
 bool HasCommand(std::string_view line) {
-  return std::ranges::any_of(RegisteredCommands(), [line](const CommandEntry& command) {
-    const std::size_t at = line.find(ProgramName() + " " + command.name + " ");
-    return at != std::string_view::npos && (at == 0 || line[at - 1] != '`');
-  });
+  return line.find("  git bisect ") != std::string_view::npos ||
+         std::ranges::any_of(RegisteredCommands(), [line](const CommandEntry& command) {
+           const std::size_t at = line.find(ProgramName() + " " + command.name + " ");
+           return at != std::string_view::npos && (at == 0 || line[at - 1] != '`');
+         });
 }
 
 }  // namespace

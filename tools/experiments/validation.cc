@@ -36,7 +36,7 @@ std::vector<scenarios::Described> DescribedBy(const std::vector<Entry>& entries,
   return described;
 }
 
-// What is no kind of fault may be a parameter of one, a field, or the subject of a shipped scenario.
+// An unknown kind may be a parameter of a fault, a field, or the subject of a shipped scenario.
 std::string OtherPlacesOf(const std::string& name, const std::vector<FaultEntry>& kinds) {
   constexpr std::size_t kMostOfEach = 2;
   std::vector<scenarios::Described> parameters, fields, shipped;

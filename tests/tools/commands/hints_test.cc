@@ -26,7 +26,7 @@ class FirstHints : public testing::Test, public harness::Workspace {
                                          const std::string& rest = "cluster { protocol: 'raft' }") const {
     return ErrorOf(rest + " faults { " + fields + " at: '1s' lasts: '1s' }");
   }
-  // What bash offers for the last of these words.
+  // The completions that bash offers for the last of these words.
   [[nodiscard]] std::string Offered(const std::string& words) const {
     Write("complete.bash", Exits(0, "completion bash") + "COMP_WORDS=(faultline " + words +
                                ")\nCOMP_CWORD=$((${#COMP_WORDS[@]} - 1))\n_faultline\necho \"${COMPREPLY[*]}\"\n");
@@ -85,6 +85,7 @@ TEST_F(FirstHints, AKindMayBeAParameterOrAField) {
 TEST_F(FirstHints, ASettingNeedsItsOption) {
   EXPECT_THAT(Exits(3, "sweep quiet cluster.clock.offset=0..1s"), HasSubstr("write --vary cluster.clock.offset=0..1s"));
   EXPECT_THAT(Exits(3, "run quiet cluster.nodes=3"), HasSubstr("write --set cluster.nodes=3"));
+  EXPECT_THAT(Exits(3, "run quiet --set heartbeat=10ms"), HasSubstr("did you mean cluster.config.heartbeat"));
   Write("cluster.nodes=3", "cluster { protocol: 'raft' }");
   Exits(0, "run cluster.nodes=3");
 }
@@ -99,6 +100,9 @@ TEST_F(FirstHints, BashCompletesProtocolsFieldsAndNames) {
   EXPECT_EQ(Offered("run --protocol ra"), "raft\n");
   EXPECT_THAT(Offered("run --set cluster.cl"),
               AllOf(HasSubstr("cluster.clock.offset="), HasSubstr("cluster.clients.latency=")));
+  EXPECT_EQ(Offered("replay --set cluster.protocol = ra"), "raft\n");
+  EXPECT_EQ(Offered("run --set cluster.nodes = r"), "\n");
+  EXPECT_EQ(Offered("run --format = j"), "json\n");
   EXPECT_EQ(Offered("sweep --vary cluster.config.rum"), "cluster.config.rumours=\n");
   EXPECT_THAT(Offered("list part"),
               AllOf(HasSubstr("partition"), HasSubstr("partial_success"), HasSubstr("partial-traces")));

@@ -41,7 +41,7 @@ TEST(Screen, ListsOnlyTheInvariantsThatDidNotHold) {
   EXPECT_THAT(Screen("flagship --verbose"), HasSubstr("election-safety"));
 }
 
-// Words are what a pipe gets, so no line is broken inside one.
+// A terminal gets the same words as a pipe, so no line is broken inside one.
 TEST(Screen, BreaksReportsHelpAndErrorsAtWords) {
   const auto words = [](const std::string& text) {
     std::vector<std::string> all = absl::StrSplit(text, absl::ByAnyChar(" \r\n"), absl::SkipEmpty());
