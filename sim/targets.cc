@@ -237,6 +237,7 @@ std::string NearestTarget(std::string_view target, std::uint32_t members, const 
       (target.starts_with('n') || node == "n" + name))
     return offer(node);
   std::vector<std::string> known;
+  known.reserve(tiers.size() + regions.size() + kRoleTargets.size());
   for (const TierPlan& tier : tiers) known.push_back(std::string(kTier) + tier.name);
   for (const RegionPlan& region : regions) known.push_back(std::string(kZone) + region.name);
   for (const RoleTarget& role : kRoleTargets) known.emplace_back(role.target.name);

@@ -72,7 +72,10 @@ void AddOutputs(const Timeline& timeline, std::vector<RecordedStep>& steps) {
                     : "cancels the timer " + change.timer});
   }
   for (const Timeline::Packet& packet : timeline.packets) {
-    if (packet.copy || packet.from >= timeline.nodes) continue;
+    // A machine has its own line for each packet.
+    const bool is_told =
+        std::ranges::count(timeline.events[packet.sent].entries, sim::Entry::Kind::kOfMachine, &sim::Entry::kind) > 0;
+    if (is_told || packet.copy || packet.from >= timeline.nodes) continue;
     const std::string& content = sim::ContentOf(timeline, packet);
     const std::string receiver = packet.to < timeline.nodes ? core::Text(core::NodeId{packet.to})
                                                             : core::Text(core::ClientId{packet.to - timeline.nodes});
@@ -80,9 +83,7 @@ void AddOutputs(const Timeline& timeline, std::vector<RecordedStep>& steps) {
   }
 }
 
-// The lines of programs already tell what they send and write.
-std::vector<RecordedStep> StepsOf(const sim::Report& report) {
-  const Timeline& timeline = *report.timeline;
+std::vector<RecordedStep> StepsOf(const Timeline& timeline) {
   std::vector<RecordedStep> steps;
   steps.reserve(timeline.events.size());
   const story::StepIndex index(timeline, 0, timeline.events.size() - 1);
@@ -91,7 +92,7 @@ std::vector<RecordedStep> StepsOf(const sim::Report& report) {
     AddLines(event, step);
     if (story::SyncIn(event) != nullptr) step.behind = index.Behind(event.places.front(), step.event);
   }
-  if (!report.programs) AddOutputs(timeline, steps);
+  AddOutputs(timeline, steps);
   for (RecordedStep& step : steps) std::ranges::stable_sort(step.effects, {}, &StepEffect::kind);
   return steps;
 }
@@ -251,7 +252,8 @@ absl::StatusOr<RecordedSteps> RecordSteps(const Experiment& experiment, std::uin
       is_cut ? Run(experiment, {.seed = seed, .extras = {.seeks_causes = false}}) : sim::Report{};
   if (!whole.ok()) return whole.status();
   // A scenario of programs has the files that they run, which are the very change.
-  const std::string scenario = report->programs ? "" : scenarios::PrintText(drawn->scenario.proto);
+  const std::string scenario =
+      experiment.protocol->ways.has_handlers ? scenarios::PrintText(drawn->scenario.proto) : "";
   StepRecording recording{.release = ReleaseOf(Version()),
                           .scenario = core::ToHex(core::FingerprintOf(scenario)),
                           .seed = seed,
@@ -262,7 +264,7 @@ absl::StatusOr<RecordedSteps> RecordSteps(const Experiment& experiment, std::uin
     for (const std::string& line : report->recording) step_recording::AddPlainLine(line, recording.steps);
   } else if (report->timeline && !report->timeline->events.empty()) {
     recording.fields = report->timeline->fields;
-    recording.steps = step_recording::StepsOf(*report);
+    recording.steps = step_recording::StepsOf(*report->timeline);
   }
   if (recording.steps.empty()) return absl::FailedPreconditionError("this run has no steps that could be recorded");
   step_recording::MakePrintable(recording.steps);

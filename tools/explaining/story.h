@@ -107,6 +107,8 @@ struct Line {
   std::string_view type{};           // of a fact
   bool is_heard = false;             // the violated invariant listens to that fact
   bool is_step = false;              // a handler of the node runs: for a message, a timer, a start or a shutdown
+  bool is_required = false;          // the verdict needs it, so every story of the usual length has it
+  bool tells_effects = false;        // a text prints them below the line
   std::vector<Topic> topics{};
 
   std::string plural{};                 // of `text`, if the line can have several subjects
@@ -114,8 +116,6 @@ struct Line {
   std::vector<std::uint32_t> fields{};  // that it changes, as in the timeline
   std::vector<std::size_t> causes{};    // the steps that may have announced this fact or sent this message
   std::string brief{};                  // in a picture, takes the place of a long `text`; empty: none
-  bool is_required = false;             // the verdict needs it, so every story of the usual length has it
-  bool tells_effects = false;           // a text prints them below the line
 };
 
 inline void AddRemark(Line& line, std::string_view remark) {
