@@ -59,6 +59,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "sim/run.cc": "a crash in the simulated kernel is a bug of faultline, not a violation of no-crash",
     "tools/applicability/exclusions.cc": "programs state no guarantees, and may make spans without simulated traffic",
     "tools/commands/size_command.cc": "the programs' object store is a tier to the engine, but no tier of collectors",
+    "tools/explaining/step_recording.cc": "a scenario of programs has their code, so it differs between two builds",
     "tools/pictures/pipeline.cc": "programs that forward spans are a stage before faultline's own backend",
     "tools/pictures/run_service.cc": "the storm of programs begins when they are ready",
     "tools/binding/coverage_axes.cc": "a program may have a leader, although the catalog knows none of its facts",
