@@ -15,7 +15,7 @@ enum class DiskModel : std::uint8_t { kOrdered, kExt4, kXfs, kPosix };
 inline constexpr std::array<std::string_view, 4> kDiskModelNames{"ordered", "ext4", "xfs", "posix"};
 
 // A seed file names the edition of its kernel, since a program takes another course if it finds a new facility.
-inline constexpr std::uint32_t kKernelEdition = 5;
+inline constexpr std::uint32_t kKernelEdition = 6;
 
 struct KernelPlan {
   DiskModel file_system = DiskModel::kExt4;
@@ -38,6 +38,9 @@ struct KernelPlan {
   // Earlier editions ignore an image's users and stop signal, JUnit files and OTEL_EXPORTER_OTLP_TRACES_PROTOCOL.
   // Their clients keep fewer keys for the final reads, and their backend's errors of gRPC are shorter.
   [[nodiscard]] bool is_fifth_or_later() const { return edition >= 5; }
+  // In earlier editions, the vDSO lacks the raw clock, and the unchanged files of a test's checkout have no blocks.
+  // They also keep the rules of 0.4.0 for final reads, `run.core`, the names of JUnit's tests, and facts.
+  [[nodiscard]] bool is_sixth_or_later() const { return edition >= 6; }
 };
 
 // The kernel of commit 92c520c9.

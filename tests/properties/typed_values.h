@@ -25,7 +25,7 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Cluster.threads Cluster.kernel Cluster.object_store Workload.value_size Workload.test Run.first_start", 0},
     {"Workload.model Workload.topology Expect.availability Expect.max_messages_per_operation", 0},
     {"Expect.max_median_spread Expect.max_spread Workload.lease", 0},
-    {"Workload.urls Traces.exempt Backend.aliases", 0},
+    {"Workload.urls Traces.exempt Backend.aliases Run.max_calls_after_violation", 0},
     {"Scenario.cluster Scenario.run Traces.generated", 100},
     {"Scenario.summary", 5, "A sentence."},
     {"Scenario.expect", 25},

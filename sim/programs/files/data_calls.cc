@@ -30,7 +30,7 @@ Result Seek(Call& call) {
     offset += file.Origin(whence);
   } else if (offset >= inode.size()) {
     return -ENXIO;
-  } else if (inode.writable() && inode.is_regular()) {
+  } else if (inode.has_pages() && inode.is_regular()) {
     file.state.cache.Collect(inode);
     offset = whence == SEEK_DATA ? inode.cache.NextData(offset) : inode.cache.NextHole(offset);
     if (whence == SEEK_DATA && offset == inode.size()) return -ENXIO;

@@ -12,8 +12,8 @@ files::State& files::StateOf(Call& call) { return call.kernel.files.state(); }
 
 files::InodeRef FileSystem::State::MakeInode(files::Store store, mode_t mode) {
   files::Usage& usage = store == files::Store::kDisk ? disk_usage : memory_usage;
-  if (usage.inodes == files::kMostInodes) disk.CommitAll();
-  if (usage.inodes == files::kMostInodes) throw Errno{ENOSPC};
+  if (usage.own_inodes() == files::kMostInodes) disk.CommitAll();
+  if (usage.own_inodes() == files::kMostInodes) throw Errno{ENOSPC};
   auto inode = std::make_shared<files::Inode>(store, mode, ++last_inode, &usage);
   inode->accessed = inode->modified = inode->changed = disk.Stamp();
   inode->tracks_links = context.settings.edition >= 3 && !inode->is_folder();

@@ -89,12 +89,13 @@ struct stat Inode::Status() const {
   status.st_ino = number;
   status.st_mode = mode;
   status.st_nlink = 1;  // for a folder, this tells find(1) that the number of subfolders is unknown
-  if (writable()) status.st_nlink = is_folder() && links > 0 ? 2 + subfolders : links;
+  if (writable()) status.st_nlink = is_folder() && links > 0 && !is_of_checkout ? 2 + subfolders : links;
   status.st_uid = status.st_gid = writable() || task != 0 ? kUser : 0;
   if (device != Device::kNone) status.st_rdev = makedev(1, static_cast<unsigned>(device));
   status.st_size = static_cast<off_t>(size());
   status.st_blksize = kPageBytes;
-  const std::uint64_t space = writable() && !is_folder() ? cache.space() : Range{0, size()}.WholePages().end;
+  const std::uint64_t space =
+      has_pages() || (is_link() && writable()) ? cache.space() : Range{0, size()}.WholePages().end;
   status.st_blocks = static_cast<blkcnt_t>(space / kSectorBytes);
   status.st_atim = TimespecOf(accessed);
   status.st_mtim = TimespecOf(modified);

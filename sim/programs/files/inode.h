@@ -28,7 +28,10 @@ enum class Device : std::uint8_t { kNone = 0, kNull = 3, kZero = 5, kFull = 7, k
 struct Usage {
   std::uint64_t space = 0;
   std::uint64_t inodes = 0;
+  std::uint64_t of_checkout = 0;  // inodes that a test has only looked up, which use up none of kMostInodes
   std::uint64_t dirty_bytes = 0;
+
+  [[nodiscard]] std::uint64_t own_inodes() const { return inodes - std::min(inodes, of_checkout); }
 };
 
 class RealDescriptor {
@@ -92,6 +95,8 @@ struct Inode : std::enable_shared_from_this<Inode> {
   [[nodiscard]] bool is_regular() const { return S_ISREG(mode); }
   [[nodiscard]] bool is_link() const { return S_ISLNK(mode); }
   [[nodiscard]] bool writable() const { return usage != nullptr; }
+  // Whether `cache` tells its blocks and holes. A real file has no holes.
+  [[nodiscard]] bool has_pages() const { return writable() && !is_folder() && !(is_of_checkout && !host_path.empty()); }
   [[nodiscard]] std::uint64_t size() const;
   // 0, or the error for these bits of access(2).
   [[nodiscard]] int Denies(int access) const;
@@ -143,6 +148,7 @@ struct Inode : std::enable_shared_from_this<Inode> {
   std::string host_contents;  // the real file
   std::uint64_t host_size = 0;
   std::set<std::string> copied_names;  // of a test's folder: `entries` alone decides whether these exist
+  bool is_of_checkout = false;         // see overlay.h
   bool installed = false;              // it shows its real time
 
   // proc.h

@@ -142,9 +142,10 @@ Result Rename(Call& call, int from_folder, Address from_path, int to_folder, Add
   if (flags != 0 && flags != RENAME_NOREPLACE && !exchanges) return -EINVAL;
   const Place from = FindName(call, from_folder, from_path);
   const Place to = FindName(call, to_folder, to_path);
+  State& state = StateOf(call);
+  if (to.inode && to.inode->is_folder() && to.inode->is_of_checkout && flags == 0) CopyUp(state, *to.inode);
   if (const Result error = CheckRename(from, to, flags)) return error;
   if (from.inode == to.inode) return 0;
-  State& state = StateOf(call);
   const bool replaces = to.inode && !exchanges;
   if (replaces) {
     state.cache.Collect(*from.inode);

@@ -12,6 +12,11 @@ InodeRef FindRealFile(State& state, Inode& folder, const std::string& name) {
   own->host_path = real->host_path;
   own->host_contents = real->host_contents;
   own->host_size = real->host_size;
+  if (state.context.settings.is_sixth_or_later()) {
+    own->is_of_checkout = true;
+    own->number = real->number;  // as a listing has shown it
+    ++own->usage->of_checkout;
+  }
   folder.SetEntry(name, own);
   folder.copied_names.insert(name);
   return own;

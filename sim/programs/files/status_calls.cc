@@ -89,7 +89,7 @@ Result StatFileSystem(Call& call, const Place& place) {
     answer.f_blocks = settings.disk_bytes / kPageBytes;
     answer.f_bfree = answer.f_bavail = is_full ? 0 : Range{usage.space, settings.disk_bytes}.size() / kPageBytes;
     answer.f_files = kMostInodes;
-    answer.f_ffree = kMostInodes - usage.inodes;
+    answer.f_ffree = kMostInodes - usage.own_inodes();
   }
   call.memory().Put(call[1], answer);
   return 0;

@@ -64,6 +64,7 @@ struct Image {
   int interpreter = -1;              // then a real descriptor of its dynamic loader, if it has one
   bool has_fixed_processor = false;  // then its spins stop it too
   bool stops_at_locks = false;
+  bool has_raw_clock = false;  // its vDSO also answers CLOCK_MONOTONIC_RAW and CLOCK_BOOTTIME
 
   // The vector follows the arguments and the environment on a new stack (System V ABI for AMD64, §3.4.1).
   [[nodiscard]] Address AuxiliaryVectorOn(Address stack) const {

@@ -129,6 +129,7 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
   image.backing = BackingOf(*binary);
   image.has_fixed_processor = call.context.settings.is_portable();
   image.has_fixed_layout = call.context.settings.is_portable() || call.kernel.plan.root;
+  image.has_raw_clock = call.context.settings.is_sixth_or_later();
   image.stops_at_locks = call.kernel.plan.threads.stall_at_locks != Ratio{} && !call.process.is_of_task;
   const FileRef interpreter = OpenInterpreter(call, image);
   if (interpreter) image.interpreter = BackingOf(*interpreter);

@@ -17,6 +17,7 @@ struct ClockPage {
   std::int64_t monotonic;
   std::int64_t wall;
   std::int64_t readings;
+  std::int64_t has_raw_clock;  // see Image
 };
 
 }  // namespace sim::programs

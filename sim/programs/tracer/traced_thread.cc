@@ -92,7 +92,7 @@ void TracedThread::Write(Address address, std::string_view bytes) {
 
 Stop TracedThread::Resume(Duration monotonic, Duration wall) {
   ClockPage& clock = tracer_.clock();
-  clock = {monotonic.count(), wall.count(), 0};
+  clock = {monotonic.count(), wall.count(), 0, process_->has_raw_clock ? 1 : 0};
   tracer_.watchdog().Watch(process_->id, id_);
   const absl::Cleanup release = [this] { tracer_.watchdog().Release(); };
   LeaveBreakpoint();

@@ -22,8 +22,9 @@ inline constexpr std::uint64_t kGadgetOffset = kVdsoBytes - sizeof kGadget;  // 
 struct TracedMemory {
   Address vdso = 0;
   bool traps_cpuid = false;
-  bool has_fixed_layout = false;  // these two are as in Image
+  bool has_fixed_layout = false;  // these three are as in Image
   bool has_fixed_processor = false;
+  bool has_raw_clock = false;
   std::string auxiliary_vector;                                   // empty: the real kernel has it
   std::vector<std::pair<Address, std::uint64_t>> generated_code;  // the watched mappings, with their sizes
   int looks_at_generated_code = 0;                                // that remain

@@ -221,6 +221,7 @@ std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
   const Address vdso = process->vdso = image.has_fixed_layout ? kVdsoAddress : kEarlyVdsoAddress;
   process->has_fixed_layout = image.has_fixed_layout;
   process->has_fixed_processor = image.has_fixed_processor;
+  process->has_raw_clock = image.has_raw_clock;
   if (image.stops_at_locks) process->breakpoints = std::make_shared<Breakpoints>();
   auto thread = std::make_unique<TracedThread>(*this, process, id);
   Demand(thread->FirstNative(SYS_mmap,

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdio>
 #include <filesystem>
+#include <fstream>
 #include <set>
 
 #include "tests/programs/guests.h"
@@ -22,9 +23,14 @@ std::set<std::string> Families() {
   return names;
 }
 
-std::string OutputOnRealKernel(const std::string& guest) {
+std::string NewFolder() {
   std::string folder = GUESTS "/real.XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) return "no folder";
+  EXPECT_NE(mkdtemp(folder.data()), nullptr);
+  return folder;
+}
+
+// It removes the folder.
+std::string OutputOnRealKernel(const std::string& guest, const std::string& folder = NewFolder()) {
   const std::string command =
       "umask 022; ulimit -c 0; cd '" + folder + "' && : | env -i --default-signal ../" + guest + " 2>&1";
   std::FILE* pipe = popen(command.c_str(), "r");
@@ -49,6 +55,31 @@ TEST_P(RealKernel, GivesTheSameAnswersUnderAnySchedule) {
 }
 
 INSTANTIATE_TEST_SUITE_P(Calls, RealKernel, testing::ValuesIn(Families()), [](const auto& test) { return test.param; });
+
+using RealCheckout = testing::TestWithParam<std::string>;
+
+// The parameter is a guest, or a part of the guest checkout_files.
+TEST_P(RealCheckout, IsLikeAnyOtherFolder) {
+  const std::string folder = NewFolder();
+  std::filesystem::create_directories(folder + "/folder/inner");
+  std::ofstream(folder + "/folder/inner/leaf") << "leaf";
+  std::ofstream(folder + "/file") << std::string(5000, 'f');
+  std::ofstream(folder + "/empty").flush();
+  std::filesystem::create_symlink("file", folder + "/link");
+  const bool is_part = !GetParam().starts_with("calls_");
+  MachinePlan plan = is_part ? PlanToRun({GUESTS "/checkout_files", GetParam()}) : PlanToRun({GUESTS "/" + GetParam()});
+  plan.is_test = true;
+  plan.scenario_folder = folder;
+  plan.working_folder = kScenarioFolder;
+  const std::string simulated = LoneMachine(plan).RunFor();
+  EXPECT_NE(simulated, "");
+  EXPECT_EQ(simulated, OutputOnRealKernel((is_part ? "checkout_files " : "") + GetParam(), folder));
+}
+
+INSTANTIATE_TEST_SUITE_P(Files, RealCheckout,
+                         testing::Values("holes", "listings", "changes", "copies", "names", "calls_files_data",
+                                         "calls_files_links", "calls_files_locks", "calls_files_names"),
+                         [](const auto& test) { return test.param; });
 
 }  // namespace
 }  // namespace sim::programs::real_kernel_test

@@ -34,7 +34,7 @@ add_test(NAME server.packs_guide COMMAND ${GUIDE} servers/packs ${FAULTLINE_PROG
 set_tests_properties(server.services_guide server.flaky_tests server.packs_guide
   PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 
-foreach(property useless_subjects collector_configurations)
+foreach(property useless_subjects collector_configurations checkout_commands)
   add_test(NAME server.${property} COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_DIR}/${property}.py ${FAULTLINE_PROGRAM})
   set_tests_properties(server.${property} PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 endforeach()

@@ -18,7 +18,8 @@ namespace {
 int ReadClock(clockid_t clock, timespec* time) {
   auto& page = *std::bit_cast<ClockPage*>(std::bit_cast<std::uint64_t>(&vdso_beginning[0]) + kVdsoBytes);
   const bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
-  const bool monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE;
+  const bool monotonic = clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE ||
+                         (page.has_raw_clock != 0 && (clock == CLOCK_MONOTONIC_RAW || clock == CLOCK_BOOTTIME));
   if (!(wall || monotonic) || page.readings >= ClockPage::kMostReadings) {
     int result = SYS_clock_gettime;
     asm volatile("syscall" : "+a"(result), "=m"(*time) : "D"(clock), "S"(time) : "rcx", "r11", "memory");
