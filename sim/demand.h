@@ -16,6 +16,7 @@ struct Demand {
     kPromise,      // a fault comes between a change and a read of it
     kTest,         // the user's test passes
     kViolation,    // the invariant of `expect.violates` is violated
+    kFact,         // some node announces a fact that the scenario lists
   };
   enum class Scope : std::uint8_t {
     kEachRun,

@@ -645,7 +645,8 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   EndCalm(control);
   settling_ = true;
-  core_ = ChooseCore(plan_->core, physics_, chooser_);
+  core_ = programs::KeepsNodesDown(*plan_) ? ChooseCoreOfSurvivors(physics_, chooser_)
+                                           : ChooseCore(plan_->core, physics_, chooser_);
   health_.NoteCore(core_);
   clients_.EndStorm(!core_.empty());
   callers_.outages.EndStorm(physics_.now);

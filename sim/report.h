@@ -241,6 +241,9 @@ struct RunExtras {
   bool has_measures = false;   // fill Report::measures
   bool has_invariants = true;  // false, only with collectors: the report has counts, but no verdict
   ServiceObserver* service_observer = nullptr;  // see service_levels.h
+  // For programs, if only one rule of safety about their facts is of interest. The run ends once the healed nodes have
+  // caught up, but not before this event. See tools/findings/trial_end.h.
+  std::optional<std::uint64_t> ends_early_from{};
 };
 
 struct Report {

@@ -15,5 +15,7 @@ namespace sim {
 
 // Freezes the nodes outside the core and returns those inside, in order. Empty: too few nodes can trust their disks.
 std::vector<std::uint32_t> ChooseCore(Core core, Physics& physics, core::Chooser& chooser);
+// Like ChooseCore with a quorum, but nodes that are down are the first to stay outside. One of them always does.
+std::vector<std::uint32_t> ChooseCoreOfSurvivors(Physics& physics, core::Chooser& chooser);
 
 }  // namespace sim

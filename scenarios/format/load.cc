@@ -471,9 +471,10 @@ void Resolver::ReadRun(const faultline::scenarios::Run& from, LoadedScenario& to
   constexpr std::uint64_t kMostEvents = 1'000'000'000'000;
   to.plan.storm = kDefaultStorm;
   to.plan.settle = 10s;
-  ReadPlainFields(*this, "run", from,
-                  {"duration", "settle", "seed", "seeds", "core", "order", "max_calls", "first_start"}, to.plan,
-                  to.plan.schedule);
+  ReadPlainFields(
+      *this, "run", from,
+      {"duration", "settle", "seed", "seeds", "core", "order", "max_calls", "first_start", "max_calls_after_violation"},
+      to.plan, to.plan.schedule);
   Read("run.duration", from.duration(), core::ParseDuration, to.plan.storm);
   AtLeast("run.duration", 1ms, to.plan.storm);
   ReadSettle(from.settle(), to);

@@ -86,6 +86,11 @@ void Complete(const std::string& field, FieldReader& reader, FactsPlan& plan) {
         reader.Problem(field, "the fact " + std::string(form.name) + " needs " + std::string(needed) + " too");
     }
   }
+  const auto lacks_term = [](const sim::programs::LoggedFact& one) {
+    return one.kind == FactKind::kLeader && one.pattern.captures().empty();
+  };
+  if (std::ranges::any_of(plan.logged, lacks_term) && !has("term"))
+    reader.Problem(field, "want {term} in the pattern of leader, or the fact term too");
   if (!has_rules) reader.Problem(field, "want a fact other than id in `announces` or `logged`");
 }
 
@@ -107,6 +112,12 @@ FactsPlan ReadBlock(const std::string& field, const Program::Facts& from, FieldR
   if (reader.status().ok()) Complete(field, reader, plan);
   if (!from.min_suspicion().empty() && !plan.all.Has(FactKind::kDeclare))
     reader.Problem(field + ".min_suspicion", "needs the fact declare");
+  plan.next_above_match = from.next_above_match();
+  if (plan.next_above_match && !plan.all.Has(FactKind::kMatch))
+    reader.Problem(field + ".next_above_match", "needs the fact match");
+  plan.saves_before_commit = from.saves_before_commit();
+  if (plan.saves_before_commit && !plan.all.Has(FactKind::kCommit) && !plan.all.Has(FactKind::kApply))
+    reader.Problem(field + ".saves_before_commit", "needs the fact commit or apply");
   return plan;
 }
 

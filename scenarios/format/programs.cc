@@ -326,6 +326,7 @@ void RejectFieldsOfPrograms(const Scenario& scenario, FieldReader& reader) {
   reject("workload.value_size", scenario.workload().value_size() != 0);
   reject("workload.maelstrom", !scenario.workload().maelstrom().empty());
   reject("run.max_calls", scenario.run().max_calls() != 0);
+  reject("run.max_calls_after_violation", scenario.run().max_calls_after_violation() != 0);
 }
 
 // Under this promise, every violation of `durability` is also one of `linearizability`.
@@ -384,6 +385,7 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   ReadLoneTest(scenario, reader, to.plan, *plan);
   plan->max_calls = scenario.run().max_calls() == 0 ? kDefaultMaxCalls : scenario.run().max_calls();
   if (plan->max_calls > kMostCalls) reader.Problem("run.max_calls", "want at most 10^12");
+  plan->max_calls_after_violation = scenario.run().max_calls_after_violation();
 
   if (cluster.programs_size() > kMostPrograms) return reader.Problem("cluster.programs", "want at most 16 programs");
   bool is_bounded = CheckBlock(kClientField, scenario.workload().client(), reader) && to.plan.nodes <= kMostMachines;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <array>
 #include <bitset>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -16,6 +17,8 @@
 namespace sim::programs {
 
 inline constexpr std::uint64_t kFactFormat = 1;
+// A node that runs, and whose disk is idle, must begin to save the entries that it has committed within this time.
+inline constexpr core::Duration kTimeToSave = std::chrono::seconds(4);
 
 enum class FactKind : std::uint8_t {
   kId,
@@ -54,7 +57,7 @@ inline constexpr auto kFactForms = std::to_array<FactForm>({
     {"id", {"id"}},
     {"term", {"term"}},
     {"vote", {"term"}, {"for"}},
-    {"leader", {"term"}},
+    {"leader", {}, {"term"}},
     {"append", {"index", "term", "digest"}, {"hidden"}, {"term"}},
     {"truncate", {"from"}, {}, {}, "append"},
     {"snapshot", {"index", "term"}, {}, {}, "append"},
@@ -105,6 +108,8 @@ struct FactsPlan {
   FactKinds all{};      // also those of `logged`
   std::vector<LoggedFact> logged{};
   core::Duration min_suspicion{};
+  bool next_above_match = false;
+  bool saves_before_commit = false;
 
   [[nodiscard]] bool Covers(std::uint32_t node) const { return node - first < nodes; }
 };

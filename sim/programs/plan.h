@@ -132,8 +132,9 @@ struct ProgramsPlan {
   std::vector<std::string> root_paths{};       // the real folders and archives of the roots that its nodes may have
   bool is_control = false;                     // another run asks how this one goes, so it asks no further one
   OwnServer own_server = OwnServer::kNone;
-  std::shared_ptr<const FactsPlan> facts{};  // null: no program announces any
-  std::vector<std::string> buckets{};        // of the object store, at first
+  std::shared_ptr<const FactsPlan> facts{};     // null: no program announces any
+  std::vector<std::string> buckets{};           // of the object store, at first
+  std::uint64_t max_calls_after_violation = 0;  // 0: no limit
 };
 
 // As MachineStep::watch_until: the healed cluster has served nobody for the time that `progress` gives it.
@@ -148,6 +149,11 @@ inline void ListStalls(const std::shared_ptr<const StallList>& list, Plan& plan)
   const auto programs = std::make_shared<ProgramsPlan>(*plan.programs);
   for (MachinePlan& machine : programs->machines) machine.threads.listed = list;
   plan.programs = programs;
+}
+
+// A member that is down at the end of the storm stays down; see settle.h.
+inline bool KeepsNodesDown(const Plan& plan) {
+  return plan.core == Core::kQuorum && plan.programs && plan.programs->machines.front().kernel.is_sixth_or_later();
 }
 
 inline bool HasServices(const Plan& plan) { return plan.programs && plan.programs->services; }

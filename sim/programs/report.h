@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -92,6 +93,9 @@ struct ProgramsReport {
   std::vector<Stall> stalls{};  // only of a run with a trail
   TestNames tests{};
   bool ended_untested = false;  // it was cut short since a fault could test nothing
+  bool ended_early = false;     // by RunExtras::ends_early_from
+  // How often the nodes announced each listed fact that a correct run may lack.
+  std::map<std::string, std::uint64_t> occasional_facts{};
 };
 
 // An empty report if the nodes are no programs.

@@ -86,6 +86,7 @@ scenarios::Scenario WithTiersForPrograms(const scenarios::LoadedScenario& progra
   scenarios::Scenario model = programs.proto;
   model.clear_faults();
   model.mutable_run()->clear_max_calls();
+  model.mutable_run()->clear_max_calls_after_violation();
   model.mutable_run()->clear_until();
   auto& cluster = *model.mutable_cluster();
   cluster.clear_programs();

@@ -61,6 +61,7 @@ constexpr std::string_view kFixed[] = {"cluster.protocol",
                                        "workload.maelstrom",
                                        "workload.model",
                                        "run.max_calls",
+                                       "run.max_calls_after_violation",
                                        "workload.test",
                                        "cluster.kernel.file_system",
                                        "cluster.kernel.addresses"};

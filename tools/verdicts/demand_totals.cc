@@ -12,7 +12,7 @@ namespace demand_totals {
 namespace {
 
 constexpr auto kKindNames = std::to_array<std::string_view>(
-    {"check", "answer", "stored_span", "fault_effect", "operation", "promise", "test", "violation"});
+    {"check", "answer", "stored_span", "fault_effect", "operation", "promise", "test", "violation", "fact"});
 
 void KeepFirst(std::map<std::uint64_t, TargetTotals::Undecided>& runs) {
   while (runs.size() > TargetTotals::kMostKept) {

@@ -53,6 +53,7 @@ std::vector<sim::Demand> DemandsOf(const sim::Plan& plan) {
 
   if (plan.programs) demand(kOperation, "", kTestedRun);
   if (plan.programs) demand(kOperation, kEach, kSomeRun);
+  if (plan.programs && plan.programs->facts) demand(kFact, kEach, kSomeRun);
   if (MustStrike(plan) && !plan.pooled) demand(kFaultEffect, "", kTestedRun);
   const std::size_t typed = plan.windows ? 0 : std::min<std::size_t>(plan.faults.size(), plan.typed_faults);
   for (std::size_t place = 0; place < typed && plan.needs_effect; ++place)
