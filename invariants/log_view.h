@@ -16,6 +16,7 @@
 #include "invariants/stored_run.h"
 #include "protocols/core/boxed.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/query_facts.h"
 #include "protocols/core/facts/tier_facts.h"
@@ -111,6 +112,9 @@ class LogViews {
     const std::uint64_t known = std::min(f.index.value, links.size());
     for (std::uint64_t i = committed_.size(); i < known; ++i) committed_.links.push_back(links[i]);
     if (memberships_.size() > 1) ForgetMemberships();
+  }
+  void Observe(core::NodeId /*node*/, const facts::CommittedUnsaved& f) {
+    Observe(f.holder, facts::Committed{f.index, f.epoch});
   }
   // Two logs may hold different memberships at one index until one is committed. A node that was disconnected may
   // announce the other membership much later.

@@ -5,6 +5,7 @@
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::applied_in_order {
@@ -17,6 +18,7 @@ struct AppliedInOrder {
     core::Index committed;
   };
   ByNode<Progress> nodes;
+  using OptionalFacts = std::variant<facts::CommittedUnsaved>;
 
   Ruling On(core::NodeId node, const facts::EntryApplied& f) {
     Progress& progress = nodes[node];
@@ -30,6 +32,9 @@ struct AppliedInOrder {
     Progress& progress = nodes[node];
     progress.committed = std::max(progress.committed, f.index);
     return progress.applied <= progress.committed ? Ruling::Noted() : Ahead(node, progress);
+  }
+  Ruling On(core::NodeId node, const facts::CommittedUnsaved& f) {
+    return On(node, facts::Committed{f.index, f.epoch});
   }
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) {
     nodes[node] = {f.index, f.index};

@@ -3,6 +3,7 @@
 // A crash loses the commit index, so the node may start again from the index of a snapshot.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::commit_monotone {
@@ -10,9 +11,19 @@ namespace {
 
 struct CommitMonotone {
   static constexpr Traits kTraits = kInCausalOrder;
+  using OptionalFacts = std::variant<facts::CommittedUnsaved>;
   ByNode<core::Index> committed;  // since the node last started
+  ByNode<core::Index> unsaved;    // likewise; a snapshot that the node saves meanwhile may be below it
 
-  Ruling On(core::NodeId node, const facts::Committed& f) { return GoOn(node, f.index, "committed"); }
+  Ruling On(core::NodeId node, const facts::Committed& f) {
+    if (!unsaved.values.empty()) committed[node] = std::max(committed[node], unsaved[node]);
+    return GoOn(node, f.index, "committed");
+  }
+  Ruling On(core::NodeId node, const facts::CommittedUnsaved& f) {
+    if (f.index < std::max(committed[node], unsaved[node])) return On(node, facts::Committed{f.index, f.epoch});
+    unsaved[node] = f.index;
+    return Ruling::Fine();
+  }
   // The entries that a snapshot covers are committed.
   Ruling On(core::NodeId node, const facts::SnapshotRestored& f) { return GoOn(node, f.index, "went back to"); }
   Ruling On(core::NodeId node, const facts::SnapshotTaken& f) {
@@ -22,6 +33,7 @@ struct CommitMonotone {
   }
   Ruling On(core::NodeId node, const facts::Crashed&) {
     committed[node] = {};
+    if (!unsaved.values.empty()) unsaved[node] = {};
     return Ruling::Noted();
   }
 

@@ -1,8 +1,10 @@
 // Committed by a majority: every committed entry is in the logs of a majority of the voters.
 //
-// It is checked at each new highest commit index, at each election and at the end. A disk that lost data is thus found
-// when the loss matters.
+// It is checked at each new highest commit index, at each election, at each recovery of a program and at the end. A
+// disk that lost data is thus found when the loss matters. The majority need not include the node that commits
+// (Ongaro's thesis, §10.2.1).
 #include "invariants/invariant.h"
+#include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::committed_by_majority {
@@ -10,6 +12,7 @@ namespace {
 
 struct CommittedByMajority {
   static constexpr Traits kTraits = kInCausalOrder;
+  using OptionalFacts = std::variant<facts::CommittedUnsaved, facts::LogComplete>;
   core::Index furthest;  // the highest committed entry, and its chain
   std::uint64_t chain{};
 
@@ -20,6 +23,12 @@ struct CommittedByMajority {
     return Judge(logs);
   }
   Ruling On(core::NodeId, const facts::LeaderElected&, const LogViews& logs) {
+    return furthest.value == 0 ? Ruling::Noted() : Judge(logs);
+  }
+  Ruling On(core::NodeId /*node*/, const facts::CommittedUnsaved& f, const LogViews& logs) {
+    return On(f.holder, facts::Committed{f.index, f.epoch}, logs);
+  }
+  Ruling On(core::NodeId /*node*/, const facts::LogComplete& /*f*/, const LogViews& logs) {
     return furthest.value == 0 ? Ruling::Noted() : Judge(logs);
   }
   std::vector<Ruling> AtEnd(const LogViews& logs) {

@@ -1,13 +1,15 @@
 // Committed is durable: the entries that a node considers committed are in its own durable log, and stay there.
 //
 // A node announces a recovered log entry by entry in a single step, during which no node commits. Missing entries are
-// therefore detected at the next commit of any node, or at the end.
+// therefore detected at the next commit of any node, or at the end. A program also says when its log is complete.
+// saved-is-durable finds a loss that is repaired sooner.
 #include <optional>
 #include <utility>
 #include <vector>
 
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
+#include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/text.h"
 
 namespace invariants::committed_is_durable {
@@ -21,12 +23,17 @@ struct CommittedPart {
 
 struct CommittedIsDurable {
   static constexpr Traits kTraits = kInCausalOrder;
+  using OptionalFacts = std::variant<facts::LogComplete>;
   ByNode<CommittedPart> parts;
   bool any_recovered = false;
 
   Ruling On(core::NodeId node, const facts::LogRecovered&) {
     parts[node].recovered = any_recovered = true;
     return Ruling::Noted();
+  }
+  Ruling On(core::NodeId /*node*/, const facts::LogComplete& /*f*/, const LogViews& logs) {
+    const std::optional<core::NodeId> forgetful = LookAtRecovered(logs);
+    return forgetful ? Forgotten(*forgetful, parts[*forgetful].index) : Ruling::Noted();
   }
   Ruling On(core::NodeId node, const facts::DiskReplaced& /*f*/) {
     parts[node] = {};

@@ -2,6 +2,9 @@
 //
 // No node could check this, but the simulator sees both disks. It catches wrong acknowledgements long before they
 // affect a client. A follower that has entered a later epoch is exempt.
+//
+// A leader may send its new entries while it still saves them (Ongaro's thesis, §10.2.1). So a follower may be ahead of
+// the leader's disk, but only by entries of the leader's epoch.
 #include "invariants/by_node.h"
 #include "invariants/invariant.h"
 #include "protocols/core/text.h"
@@ -28,7 +31,8 @@ struct MatchSoundness {
       return Ruling::Broken(leader, ", leader of ", f.epoch, ", counts on ", f.follower, " up to ", f.match,
                             "; the follower's durable log ends at ", core::Index{theirs.size()});
     }
-    if (ours.size() < f.match.value) {
+    if (const core::Index saved{ours.size()}; saved < f.match) {
+      if (theirs.Holds(saved, ours.ChainAt(saved)) && theirs.links[saved.value].epoch == f.epoch) return Ruling::Fine();
       return Ruling::Broken(leader, ", leader of ", f.epoch, ", counts on ", f.follower, " up to ", f.match,
                             "; its own durable log ends at ", core::Index{ours.size()});
     }

@@ -948,6 +948,33 @@ TEST(MatchMonotone, RejectsDecreasingMatchIndex) {
   });
 }
 
+TEST(SavedIsDurable, ALaterEpochExcusesOnlyUncommittedEntries) {
+  const auto loses = [](std::uint64_t committed) {
+    return [committed](Story& story) {
+      for (const std::uint32_t node : {0U, 1U}) story(node, Entry(1, 1, 7));
+      story(0, facts::Committed{{committed}, {1}});
+      story(2, facts::EpochEntered{{2}});
+      for (const std::uint32_t node : {0U, 1U}) story(node, facts::Crashed{});
+      story(0, facts::LogRecovered{{committed}});
+      story(1, facts::LogRecovered{});
+      story(0, facts::PromisesRecovered{{{1}, {}}, {{1}, {}}});
+      story.AtEnd();
+    };
+  };
+  ExpectAccepted("saved-is-durable", loses(0));
+  ExpectRejected("saved-is-durable", "n1 has lost log entries", loses(1));
+}
+
+TEST(MatchSoundness, AFollowerMayBeAheadOnlyInTheLeadersEpoch) {
+  const auto ahead = [](std::uint64_t epoch) {
+    return [epoch](Story& story) {
+      story(2, Entry(1, epoch, 7));
+      story(1, facts::MatchAdvanced{NodeId{2}, {1}, {2}, {2}});
+    };
+  };
+  ExpectAccepted("match-soundness", ahead(2));
+  ExpectRejected("match-soundness", "its own durable log ends at i0", ahead(1));
+}
 TEST(MatchSoundness, FollowersLogMustReachTheMatchIndex) {
   ExpectRejected("match-soundness", "follower's durable log ends at i0", [](Story& story) {
     story(1, Entry(1, 1, 7));
@@ -961,13 +988,17 @@ TEST(MatchSoundness, TheFollowersLogMustAgree) {
     story(1, facts::MatchAdvanced{NodeId{2}, {1}, {1}, {2}});
   });
 }
-TEST(MatchSoundness, ALeaderCannotCountBeyondItsOwnLog) {
-  ExpectRejected("match-soundness", "counts on n2 up to i2", [](Story& story) {
-    story(1, Entry(1, 1, 7));
-    story(2, Entry(1, 1, 7));
-    story(2, Entry(2, 1, 8));
-    story(1, facts::MatchAdvanced{NodeId{2}, {2}, {1}, {3}});
-  });
+TEST(MatchSoundness, ALeaderCountsBeyondItsOwnDiskOnlyOnEntriesOfItsEpoch) {
+  const auto counts_in = [](std::uint64_t epoch) {
+    return [epoch](Story& story) {
+      story(1, Entry(1, 1, 7));
+      story(2, Entry(1, 1, 7));
+      story(2, Entry(2, 1, 8));
+      story(1, facts::MatchAdvanced{NodeId{2}, {2}, {epoch}, {3}});
+    };
+  };
+  ExpectRejected("match-soundness", "counts on n2 up to i2", counts_in(2));
+  EXPECT_EQ(Judge(*Find("match-soundness"), counts_in(1)).violation, "");
 }
 TEST(MatchSoundness, SkipsFollowerInALaterEpoch) {
   const Verdict verdict = Judge(*Find("match-soundness"), [](Story& story) {

@@ -69,7 +69,7 @@ TEST(Sentences, AMatchIndexMayExceedTheLeadersOwnLog) {
   const std::unique_ptr<Monitor> monitor = Find("match-soundness")->make();
   Story story(*monitor);
   story(1, Entry(7));
-  story(0, facts::MatchAdvanced{core::NodeId{1}, {1}, {1}, {2}});
+  story(0, facts::MatchAdvanced{core::NodeId{1}, {1}, {2}, {2}});
   EXPECT_THAT(monitor->violation, HasSubstr("its own durable log ends at i0"));
 }
 

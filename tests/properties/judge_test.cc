@@ -278,6 +278,7 @@ TEST(TypedScenarios, SetEveryField) {
                                 "workload.consistency=none",
                                 "workload.maelstrom=echo",
                                 "run.max_calls=1",
+                                "run.max_calls_after_violation=1",
                                 "workload.value_size=1",
                                 "cluster.threads.preempt=1%",
                                 "cluster.threads.stall=1%",
