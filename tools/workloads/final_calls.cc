@@ -1,6 +1,7 @@
 #include "tools/workloads/final_calls.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "protocols/core/text.h"
 
@@ -39,6 +40,9 @@ std::optional<FinalCalls::Task> FinalCalls::NextRead(core::TrueTime now) {
     server.is_excused = std::ranges::count(excused_, core::Number(server.node)) > 0;
   const std::optional<std::size_t> next = rules_.NextDue(turn_ + (succeeded_ ? 0 : 1), now);
   if (!next) return std::nullopt;
+  const bool has_failed = !succeeded_ && !std::exchange(asked_again_, std::nullopt);
+  if (has_failed) asked_again_ = rules_.NextToAskAgain();
+  if (asked_again_) return Task{first_read_, core::Number(rules_.servers[*asked_again_].node)};
   turn_ = *next;
   was_final_ = rules_.MustBeFresh(rules_.servers[turn_], now);
   return Task{reads_[turn_].front(), core::Number(rules_.servers[turn_].node), was_final_};
@@ -52,8 +56,12 @@ void FinalCalls::End(const core::ClientResult& result, bool is_answer, bool is_s
     if (!has_changed_) return;
     const std::vector<core::ClientCall> reads = generator_.FinalReads(FinalReadRules::KeysToRead(changed_, kept_));
     reads_.assign(rules_.servers.size(), {reads.begin(), reads.end()});
+    first_read_ = reads.front();
     return;
   }
+  if (result.is_served() || is_answer)
+    rules_.NoteAnswer(rules_.servers[asked_again_.value_or(turn_)], result.is_served());
+  if (asked_again_) return;
   FinalReadRules::Server& server = rules_.servers[turn_];
   std::deque<core::ClientCall>& reads = reads_[turn_];
   server.has_answered |= is_answer;

@@ -62,7 +62,9 @@ class FinalCalls {
   std::deque<core::ClientCall> changes_;
   std::vector<std::deque<core::ClientCall>> reads_;  // by server: those that it has yet to serve
   std::vector<std::uint32_t> excused_;
-  std::size_t turn_ = 0;  // the place of the server that is being read
+  std::size_t turn_ = 0;                    // the place of the server that is being read
+  std::optional<std::size_t> asked_again_;  // the place of the finished server that has the latest task
+  core::ClientCall first_read_{};
   std::optional<core::TrueTime> began_;
   bool has_changed_ = false;  // all changes have succeeded, so the reads have begun
   bool succeeded_ = true;     // the latest task has succeeded

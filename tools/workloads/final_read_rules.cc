@@ -4,6 +4,14 @@
 #include <chrono>
 
 namespace tools {
+namespace final_read_rules {
+namespace {
+
+// A single refusal may be a matter of timing.
+bool Refuses(const FinalReadRules::Server& server) { return server.refusals >= 2; }
+
+}  // namespace
+}  // namespace final_read_rules
 
 std::vector<std::uint64_t> FinalReadRules::KeysToRead(const std::vector<std::uint64_t>& changed,
                                                       const std::vector<std::uint64_t>& kept) {
@@ -30,9 +38,25 @@ std::optional<std::size_t> FinalReadRules::NextDue(std::size_t place, core::True
       servers, [&](const Server& one) { return one.finished && now - *one.finished >= times.to_serve; });
   for (std::size_t step = 0; step < servers.size(); ++step) {
     const std::size_t next = (place + step) % servers.size();
-    if (has_waited ? Owes(servers[next]) : !servers[next].finished) return next;
+    const bool has_had_its_time =
+        has_waited || (times.takes_refusals_at_once && final_read_rules::Refuses(servers[next]));
+    if (has_had_its_time ? Owes(servers[next]) : !servers[next].finished) return next;
   }
   return std::nullopt;
+}
+
+std::optional<std::size_t> FinalReadRules::NextToAskAgain() {
+  for (std::size_t step = 0; times.asks_again && step < servers.size(); ++step) {
+    asked_again = (asked_again + 1) % servers.size();
+    if (servers[asked_again].finished) return asked_again;
+  }
+  return std::nullopt;
+}
+
+void FinalReadRules::NoteAnswer(Server& server, bool is_served) {
+  const bool counts = times.asks_again && !is_served &&
+                      std::ranges::any_of(servers, [](const Server& one) { return one.finished.has_value(); });
+  server.refusals = counts ? server.refusals + 1 : 0;
 }
 
 bool FinalReadRules::MustBeFresh(const Server& server, core::TrueTime now) const {
@@ -43,7 +67,9 @@ bool FinalReadRules::MustBeFresh(const Server& server, core::TrueTime now) const
 // A server that has returned a stale result does serve, and must catch up.
 bool FinalReadRules::Owes(const Server& server) const {
   const auto finished = std::ranges::count_if(servers, [](const Server& one) { return one.finished.has_value(); });
-  const bool may_refuse = (server.is_excused && finished > 0) || (server.has_answered && finished == 1);
+  const auto serving =
+      std::ranges::count_if(servers, [](const Server& one) { return one.finished && !final_read_rules::Refuses(one); });
+  const bool may_refuse = (server.is_excused && finished > 0) || (server.has_answered && serving == 1);
   return !server.finished && (server.stale_since || !may_refuse);
 }
 

@@ -19,7 +19,10 @@ FinalReadRules::Times TimesOfFinalCalls(const sim::Plan& plan, const WorkloadDri
   const core::Duration patience = plan.patience + (plan.nodes > 1 ? options.silence : core::Duration{});
   const core::Duration to_catch_up =
       plan.core == sim::Core::kAll ? std::max(patience, plan.workload.timeout) : core::Duration::max();
-  return {options.time_for_reads, is_strict ? core::Duration{} : to_catch_up, plan.patience};
+  FinalReadRules::Times times{options.time_for_reads, is_strict ? core::Duration{} : to_catch_up, plan.patience};
+  times.takes_refusals_at_once = is_strict || (plan.windows ? plan.windows->empty() : plan.faults.empty());
+  times.asks_again = options.asks_again;
+  return times;
 }
 
 }  // namespace

@@ -34,6 +34,7 @@ class WorkloadDriver {
     core::Duration silence{};         // for which healed servers may still not hear one another
     bool owes_writes = true;          // false: a final read may be stale for good
     bool is_kafka = false;
+    bool asks_again = false;  // see FinalReadRules
   };
 
   // The plan has a valid `workload.model`.

@@ -48,7 +48,7 @@ class RegisterClient final : public ClientProgram {
   }
 
   void End(const Task& task, const Reply& reply) override {
-    if (task.request.is_final) reader_.OnResult(host(), task.request, task.asked, reply);
+    if (task.request.is_final) reader_.OnResult(host(), task.request, task.asked, reply, task.heard_from.has_value());
   }
 
   FinalReader& reader_;

@@ -24,6 +24,7 @@ void FinalReader::On(core::NodeId node, const facts::InCore& /*f*/) {
   std::ranges::transform(ledger_.writes, written.begin(), &invariants::WriteLedger::Write::key);
   rules_.servers.push_back({node});
   unread_.push_back({FinalReadRules::KeysToRead(written, promises_.kept_keys())});
+  latest_key_ = unread_.back().keys.front();
 }
 
 // Clients begin at different servers, and keep their connections while their reads succeed.
@@ -35,14 +36,22 @@ void FinalReader::Complete(Request& request, const sim::RequestDraw& draw) {
   if (gave_up_ || !next) return;
   draw.client.probing = false;
   draw.client.pause = FinalReadRules::PauseAfter(reader.succeeded, spent_);
-  reader = {next, false};
-  std::vector<std::uint64_t>& keys = unread_[*next].keys;
   request.function = facts::Operation::kRead;
-  request.node = rules_.servers[*next].node;
-  request.key = keys.front();
   request.is_final = true;
   // A weaker promise may hold only for a client that stays with one server.
   request.in_history = IsStrict();
+  const bool has_failed = !reader.succeeded && !reader.has_asked_again;
+  if (const std::optional<std::size_t> finished = has_failed ? rules_.NextToAskAgain() : std::nullopt) {
+    reader.has_asked_again = true;
+    draw.client.pause = FinalReadRules::PauseAfter(true, spent_);
+    request.node = rules_.servers[*finished].node;
+    request.key = latest_key_;
+    return;
+  }
+  reader = {next, false};
+  std::vector<std::uint64_t>& keys = unread_[*next].keys;
+  request.node = rules_.servers[*next].node;
+  request.key = keys.front();
   std::rotate(keys.begin(), keys.begin() + 1, keys.end());
 }
 
@@ -51,6 +60,8 @@ void FinalReader::OnAsked(core::TrueTime now) {
   const core::Duration silence = plan_.nodes > 1 ? LongestTcpBackOff(plan_) : core::Duration{};
   rules_.times = {TimeForFinalReads(plan_), IsStrict() ? core::Duration{} : plan_.patience, plan_.patience,
                   core::TrueTime{plan_.storm + aftermath_ + silence}};
+  rules_.times.asks_again = plan_.programs->machines.front().kernel.is_sixth_or_later();
+  rules_.times.takes_refusals_at_once = IsStrict() || !HasFaults(plan_);
   for (FinalReadRules::Server& server : rules_.servers)
     server.is_excused = evidence_.IsExcused(core::Number(server.node));
   spent_ = now.time_since_epoch() - plan_.storm;
@@ -61,10 +72,12 @@ void FinalReader::OnHeard(core::NodeId node) {
   if (PlaceOf(node) < rules_.servers.size()) rules_.servers[PlaceOf(node)].has_answered = true;
 }
 
-void FinalReader::OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply) {
+void FinalReader::OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply,
+                           bool is_answer) {
   constexpr std::size_t kLongestTrouble = 200;
   FinalReadRules::Server& server = rules_.servers[PlaceOf(request.node)];
   Unread& unread = unread_[PlaceOf(request.node)];
+  if (reply.ok() || is_answer) rules_.NoteAnswer(server, reply.ok());
   if (!reply.ok()) {
     unread.trouble = Excerpt(reply.error, kLongestTrouble);
     return;
@@ -78,7 +91,8 @@ void FinalReader::OnResult(Host& client, const Request& request, core::TrueTime 
   client.Announce(read);
   if (const auto* const source = ledger_.Source(read); source != nullptr && source->acknowledged)
     read_back_[source->value] = *source->acknowledged;
-  readers_[client.node() - FirstClientOf(plan_)].succeeded = true;
+  Reader& reader = readers_[client.node() - FirstClientOf(plan_)];
+  reader.succeeded = !reader.has_asked_again;
   if (std::erase(unread.keys, request.key) > 0 && unread.keys.empty()) server.finished = client.now();
 }
 

@@ -32,7 +32,7 @@ class FinalReader {
   // These three follow a final read to its client program and back.
   void OnAsked(core::TrueTime now);
   void OnHeard(core::NodeId node);
-  void OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply);
+  void OnResult(Host& client, const Request& request, core::TrueTime asked, const Reply& reply, bool is_answer);
 
   [[nodiscard]] bool HasMissed() const;
   void TellMissed(TellFact tell) const;
@@ -48,6 +48,7 @@ class FinalReader {
   struct Reader {
     std::optional<std::size_t> server{};  // of its last read
     bool succeeded = true;
+    bool has_asked_again = false;  // since then, at a server that has finished
   };
 
   [[nodiscard]] std::size_t PlaceOf(core::NodeId server) const;
@@ -61,6 +62,7 @@ class FinalReader {
   FinalReadRules rules_;
   std::vector<Unread> unread_;  // by server
   std::vector<Reader> readers_;
+  std::uint64_t latest_key_ = 0;
   core::Duration aftermath_{};  // by which faults may outlast the storm
   core::Duration spent_{};      // since the storm
   bool betrayed_ = false;
