@@ -196,6 +196,17 @@ class ProgramReader : LineReader {
     }
     if (const auto* taken = std::get_if<facts::IncarnationTaken>(&fact))
       worded = {.kind = Kind::kFact, .text = absl::StrCat("takes incarnation ", taken->incarnation.value)};
+    if (const auto* early = std::get_if<facts::CommittedUnsaved>(&fact)) {
+      worded = LineOfFact(lane, facts::Committed{early->index, early->epoch});
+      worded.text += ", which is not on its disk";
+    }
+    if (std::holds_alternative<facts::PromisesRecovered>(fact)) {
+      worded = {.kind = Kind::kFact,
+                .text = "has recovered, and " + states_.Describe(lane),
+                .type = core::TypeName<facts::PromisesRecovered>()};
+    }
+    if (const auto* impossible = std::get_if<facts::FactImpossible>(&fact))
+      worded = {.kind = Kind::kFact, .text = impossible->what, .type = core::TypeName<facts::FactImpossible>()};
     if (worded.text.empty()) return;
     if (worded.detail == Detail::kLeads) leaders_.insert(lane);
     if (std::holds_alternative<facts::EpochEntered>(fact) && leaders_.erase(lane) > 0) worded.kind = Kind::kRole;

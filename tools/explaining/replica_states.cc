@@ -27,6 +27,8 @@ void ReplicaStates::On(Lane lane, const programs::Fact& fact, core::Duration tim
     replicas_[lane].last = truncated->from.value - 1;
   } else if (const auto* committed = std::get_if<facts::Committed>(&fact)) {
     replicas_[lane].commit = committed->index.value;
+  } else if (const auto* early = std::get_if<facts::CommittedUnsaved>(&fact)) {
+    replicas_[lane].commit = early->index.value;
   } else if (const auto* restored = std::get_if<facts::SnapshotRestored>(&fact)) {
     replicas_[lane].snapshot = replicas_[lane].commit = restored->index.value;
   } else if (const auto* compacted = std::get_if<programs::LogCompacted>(&fact)) {

@@ -17,6 +17,8 @@ class ReplicaStates {
   // A line for each node that has announced a term or an entry, and one if elections keep failing. `story` has the
   // nodes' stops and starts.
   [[nodiscard]] std::vector<Line> LinesAt(const sim::Violation& violation, const Story& story) const;
+  // "is in term 3, with its last entry 7, no snapshot and the commit index 5"
+  [[nodiscard]] std::string Describe(Lane lane) const { return Describe(replicas_.at(lane)); }
 
  private:
   struct Replica {

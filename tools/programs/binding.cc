@@ -11,6 +11,7 @@
 #include "sim/service_levels.h"
 #include "tools/applicability/exclusions.h"
 #include "tools/binding/bound.h"
+#include "tools/binding/observer.h"
 #include "tools/programs/computer.h"
 #include "tools/programs/facts/fact_rules.h"
 #include "tools/programs/maelstrom/operations.h"
@@ -58,6 +59,14 @@ bool IsFailure(const Fact& fact) {
          std::holds_alternative<facts::AssertionFailed>(fact);
 }
 
+struct FirstBreach {
+  Cluster& cluster;
+
+  void On(core::NodeId /*node*/, const invariants::Breach& /*breach*/, core::TrueTime /*now*/) {
+    if (!cluster.calls_at_violation) cluster.calls_at_violation = cluster.calls;
+  }
+};
+
 // Leaves the invariants of progress undecided if the run does not show that the programs are to blame.
 class ProgramsPanel : public Recording<invariants::Panel<Node>> {
  public:
@@ -67,6 +76,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
         cluster_(cluster) {
     if (cluster.setup.driver) AddObserver(cluster.setup.driver->Attach(*this));
     for (invariants::Monitor* observer : cluster.setup.observers) AddObserver(*observer);
+    AddObserver(breaches_);
     if (cluster.announcements) cluster.fact_rules = &fact_rules_.emplace(cluster.setup, *cluster.announcements, *this);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
@@ -117,7 +127,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
       Excuse(invariants::NamesWithAny(invariants::kOfHealedCore),
              cluster_.damaged + ", beyond traces.readers.lost_nodes");
     const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
-    for (const auto& computer : cluster_.computers) computer->EndRun(tell);
+    for (const auto& computer : cluster_.computers) computer->EndRun(now(), tell);
     cluster_.workload.AtEnd(tell);
     cluster_.workload.Witness([this](core::NodeId node, const SuppliedFact& fact) { return SupplyFact(node, fact); });
     if (const std::optional<sim::Ratio> share = cluster_.setup.plan.availability)
@@ -144,6 +154,8 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
 
   Cluster& cluster_;
   std::optional<FactRules> fact_rules_;
+  FirstBreach first_breach_{cluster_};
+  Observer<FirstBreach, std::variant<invariants::Breach>> breaches_{{&first_breach_}};
 };
 
 // Programs report no log versions, which the session guarantees need. The rules on vitals assume a known protocol.
@@ -186,14 +198,17 @@ void CompleteSetup(Setup& setup) {
   // has nobody to share them with, and must keep them.
   const bool is_kafka = plan.programs->maelstrom == "kafka";
   setup.driver = std::make_unique<WorkloadDriver>(
-      plan, WorkloadDriver::Options{TimeForFinalReads(plan), LongestTcpBackOff(plan),
-                                    is_kafka || plan.programs->maelstrom.empty() || plan.nodes == 1, is_kafka});
+      plan, WorkloadDriver::Options{
+                TimeForFinalReads(plan), LongestTcpBackOff(plan),
+                is_kafka || plan.programs->maelstrom.empty() || plan.nodes == 1, is_kafka,
+                plan.programs->maelstrom.empty() && plan.programs->machines.front().kernel.is_sixth_or_later()});
 }
 
 // The reports of the nodes and invariants count these facts.
 void DropCountedFacts(sim::Report& report) {
-  for (const char* prefix : {"Library", "Restart", "Assertion", "Final", "DiskBetrayed", "MessagesCounted",
-                             "SpreadMeasured", "SuccessesCounted", "ViewRecovered"})
+  for (const char* prefix :
+       {"Library", "Restart", "Assertion", "Final", "DiskBetrayed", "MessagesCounted", "SpreadMeasured",
+        "SuccessesCounted", "ViewRecovered", "LogComplete", "PromisesRecovered", "FactImpossible"})
     std::erase_if(report.announced, [&](const auto& fact) { return fact.first.starts_with(prefix); });
 }
 
@@ -214,6 +229,8 @@ void LeaveOutSetUp(core::Duration storm_began, sim::Report& report) {
 void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs = std::make_shared<sim::programs::ProgramsReport>();
   report.programs->unsupported = cluster.unsupported;
+  if (cluster.has_its_answer && report.violation) report.cut_short.clear();
+  report.programs->ended_early = cluster.has_its_answer && !report.violation;
   report.programs->moments = cluster.moments.Take();
   const sim::programs::ProgramsPlan& plan = *cluster.setup.plan.programs;
   report.programs->client_machines =
@@ -260,7 +277,7 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
 
   Cluster cluster{setup, *workload};
   if (plan->programs->facts)
-    cluster.announcements.emplace(*plan->programs->facts, plan->programs->machines.front().kernel.first_ip);
+    cluster.announcements.emplace(*plan->programs->facts, plan->programs->machines.front().kernel);
   for (std::uint32_t node = 0; node < setup.nodes; ++node)
     cluster.computers.push_back(std::make_unique<Computer>(cluster, node));
   HistoryRecorder recorder(/*stores_told=*/false);

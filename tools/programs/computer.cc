@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "sim/digest.h"
+#include "sim/engine.h"
 #include "sim/programs/capture.h"
 #include "sim/programs/report.h"
 #include "tools/programs/facts/fact_rules.h"
@@ -81,6 +82,7 @@ void Computer::BeginStep() {
 
   ReviewProbation();
   ReviewCrashedProcess();
+  ReviewFacts(now(), [this](Fact fact) { Announce(std::move(fact)); });
   const std::optional<sim::Keeps> outage = std::exchange(faults().outage, std::nullopt);
   if (outage) FailPower(*outage);
   const bool is_killed = boot_ != physics.disks[node_].boot();
@@ -126,6 +128,23 @@ void Computer::EndStep(Node& shown) {
     throw sim::programs::Unsupported(
         absl::StrCat("has made ", calls_, " system calls, and all nodes may make ", budget, " (run.max_calls)"));
   }
+  EndIfAnswered();
+}
+
+// A run has its answer if the search for a second violation has used its budget, or if a trial's invariant is safe.
+void Computer::EndIfAnswered() {
+  if (const std::optional<std::uint64_t> since = cluster_.calls_at_violation) {
+    const std::uint64_t budget = cluster_.setup.plan.programs->max_calls_after_violation;
+    cluster_.has_its_answer = budget > 0 && cluster_.calls - *since > budget;
+  } else if (const std::optional<std::uint64_t> from = cluster_.setup.job.extras.ends_early_from) {
+    const auto is_back = [this](const std::unique_ptr<Computer>& one) {
+      return !one->is_member() || one->WatchUntil(step_->physics) != core::TrueTime::max();
+    };
+    cluster_.has_its_answer = cluster_.fact_rules != nullptr && step_->engine.events() >= *from &&
+                              cluster_.setup.evidence.WasServedAfterHealing() && !cluster_.fact_rules->Waits() &&
+                              std::ranges::all_of(cluster_.computers, is_back);
+  }
+  if (cluster_.has_its_answer) step_->cut_short = "it had its answer";
 }
 
 void Computer::SetEndOfRun() {

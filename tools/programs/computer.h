@@ -53,7 +53,7 @@ class Computer final : public Host {
   void Run();
 
   // Announces the failures and the restart that are still under review.
-  void EndRun(TellFact tell);
+  void EndRun(core::TrueTime time, TellFact tell);
   void AddTo(sim::Report& report);
   // The operator's unfinished work here. Empty: nothing.
   [[nodiscard]] std::string UnfinishedWork() const;
@@ -126,6 +126,7 @@ class Computer final : public Host {
   void BeginStep();
   void EndStep(Node& shown);
   void SetEndOfRun();
+  void EndIfAnswered();
   void SetClocks();
   [[nodiscard]] core::Duration WallClock() const;
   void FailPower(sim::Keeps keeps);
@@ -180,6 +181,8 @@ class Computer final : public Host {
   void HearLogLine(const std::string& line);
   void Hear(absl::StatusOr<Statement> statement, std::string_view line);
   void TakeRoleOf(const Fact& fact, std::string_view line);
+  void ReviewFacts(core::TrueTime time, Emit emit);
+  void HoldFacts(core::TrueTime until);
   void SuspendFacts();
 
   // --- supervision.cc ---
@@ -292,9 +295,10 @@ struct Cluster {
   Workload& workload;
   std::uint64_t calls = 0;
   bool closing = false;
-  bool served = false;     // some request or export has succeeded
-  std::string disabled{};  // says which node still failed after the storm, because of an injected fault
-  std::string damaged{};   // says which node has lost synced data, after which a server may refuse to serve
+  bool has_its_answer = false;  // so the run was cut short
+  bool served = false;          // some request or export has succeeded
+  std::string disabled{};       // says which node still failed after the storm, because of an injected fault
+  std::string damaged{};        // says which node has lost synced data, after which a server may refuse to serve
   std::set<std::uint32_t> damaged_nodes{};
   sim::AssertionCounts assertions{};
   // The members that have had their `setup`, their `bootstrap` or `join`, and that are ready.
@@ -318,6 +322,7 @@ struct Cluster {
   core::TrueTime last_sign_of_life{};             // a request succeeded, or some node was not yet expected to serve
   std::optional<core::Duration> time_to_serve{};  // that `progress` gives the healed cluster
   std::vector<std::unique_ptr<Computer>> computers{};
+  std::optional<std::uint64_t> calls_at_violation{};  // the first
 
   // --- export/taps.cc ---
   const sim::programs::Capture* capture = setup.job.extras.capture;  // null once it has ended

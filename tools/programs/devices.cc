@@ -59,6 +59,7 @@ sim::programs::SyncFate Computer::BeginSync() {
   disk_.errors = faulty.errors;  // a full disk refuses a program's writes, not its syncs
   sim::programs::SyncFate fate;
   disk_.BeginSync(disk_.acknowledged() + 1, access, &fate.latency);
+  HoldFacts(now() + fate.latency);
   if (!disk_.EndSync(access)) {
     disk_.DiscardUnsynced();
     fate.kind = Kind::kFails;

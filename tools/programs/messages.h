@@ -8,6 +8,7 @@
 
 #include "protocols/collector/messages.h"
 #include "protocols/core/facts.h"
+#include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/facts/answer_facts.h"
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/facts/foreign_facts.h"
@@ -89,7 +90,8 @@ using AnnouncedFact =
                  facts::LogTruncated, facts::MatchAdvanced, facts::Committed, facts::EntryApplied, facts::SnapshotTaken,
                  facts::SnapshotRestored, facts::MembershipAdopted, facts::ViewRecovered, facts::IncarnationTaken,
                  facts::MemberAnswered, facts::MemberAccused, facts::MemberDeclaredDead, facts::MemberSeen,
-                 LogCompacted>;
+                 LogCompacted, facts::CommittedUnsaved, facts::LogComplete, facts::PromisesRecovered,
+                 facts::FactImpossible>;
 
 using ObservedFact =
     std::variant<facts::LibraryStarted, facts::LibraryFailed, facts::SpanEmitted, facts::SpanDropped,

@@ -251,7 +251,8 @@ void Computer::ReviewCrashedProcess() {
   Announce(facts::LibraryFailed{Describe(std::move(failure))});
 }
 
-void Computer::EndRun(TellFact tell) {
+void Computer::EndRun(core::TrueTime time, TellFact tell) {
+  ReviewFacts(time, [&](const Fact& fact) { tell(core::NodeId{node_}, fact); });
   if (crashed_process_) tell(core::NodeId{node_}, facts::LibraryFailed{Describe(crashed_process_->failure)});
   EndProbation(tell);
 }

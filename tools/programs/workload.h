@@ -54,9 +54,9 @@ struct Setup {
 
 using TellFact = absl::FunctionRef<void(core::NodeId, const Fact&)>;
 
-// Facts that the wire shows, and that no node announces.
-using SuppliedFact =
-    std::variant<facts::CallServed, facts::CallMade, facts::SpanDecoded, facts::SpansAudited, facts::SpanSampledOut>;
+// Facts that the wire or the scenario shows, and that no node announces.
+using SuppliedFact = std::variant<facts::CallServed, facts::CallMade, facts::SpanDecoded, facts::SpansAudited,
+                                  facts::SpanSampledOut, facts::NoResendsPromised>;
 // Returns the invariant that the fact has violated, or null.
 using Supply = absl::FunctionRef<invariants::Monitor*(core::NodeId, const SuppliedFact&)>;
 

@@ -70,6 +70,8 @@ class Counter {
         return CountPromises(demand);
       case Demand::Kind::kTest:
         return CountTest(demand);
+      case Demand::Kind::kFact:
+        return CountFacts(demand);
       case Demand::Kind::kViolation:
         Add(demand, report_.violation ? 1 : 0, "it was not violated");  // a known gap may come first
     }
@@ -160,6 +162,11 @@ class Counter {
     if (!HasWorkload() && programs_.assertions.empty() && !programs_.has_written && report_.messages.sent == 0)
       return "no program sent, wrote or asserted anything, error messages aside; add workload.client or workload.test";
     return "";
+  }
+
+  void CountFacts(const Demand& demand) {
+    for (const auto& [name, times] : programs_.occasional_facts)
+      AddOf(name, demand, times, "no node has announced `" + name + "`");
   }
 
   void CountTest(const Demand& demand) {

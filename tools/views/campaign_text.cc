@@ -29,6 +29,8 @@ std::string UnmetText(const DemandName& demand) {
       return "the operation " + subject + " succeeded in no run";
     case Kind::kViolation:
       return "no run violated " + subject + ", which the scenario expects";
+    case Kind::kFact:
+      return "no node announced `" + subject + "` in any run; see the adapter, or the patterns of facts.logged";
     default:
       return absl::StrCat("no run met the demand ", std::string(NameOf(demand.kind)), " ", subject);
   }

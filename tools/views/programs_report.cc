@@ -112,7 +112,7 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
       line += "; " + Grouped(evidence.times_of_error) + " got: " + evidence.commonest_error;
     add(line);
   }
-  if (members > 0) add(silent.empty() ? "served by " + Count(members, "member") : "not served by" + silent);
+  if (members > 0) add(silent.empty() ? "answers from " + Count(members, "member") : "not served by" + silent);
   return report.maelstrom ? text + MaelstromLines(*report.maelstrom) : text;
 }
 

@@ -123,7 +123,7 @@ class EvidenceReports : public testing::Test, public harness::Workspace {
 TEST_F(EvidenceReports, ShowTheEvidenceAndTheIdleInvariants) {
   Describe("correct");
   EXPECT_THAT(Exits(0, "run a.txtpb --allow-programs --verbose"),
-              AllOf(ContainsRegex("write after healing: [1-9]"), HasSubstr("served by 1 member"),
+              AllOf(ContainsRegex("write after healing: [1-9]"), HasSubstr("answers from 1 member"),
                     ContainsRegex("restart +not exercised")));
   Describe("refuses write 0");
   EXPECT_THAT(Exits(2, "run a.txtpb --allow-programs --save a.seed --verbose"),

@@ -1,80 +1,12 @@
-// The facts that programs announce, from their lines to the verdict. Each node is a script that says fixed facts.
+// The facts that programs announce, from their lines to the verdict.
 #include <string>
 #include <vector>
 
-#include "absl/strings/str_cat.h"
-#include "absl/strings/str_split.h"
-#include "gmock/gmock.h"
-#include "tests/harness/workspace.h"
+#include "absl/strings/str_replace.h"
+#include "tests/programs/faults/announcing_scripts.h"
 
 namespace facts_test {
 namespace {
-
-using testing::AllOf;
-using testing::ContainsRegex;
-using testing::HasSubstr;
-using testing::Not;
-
-constexpr const char* kOfRaft = R"(announces: ["term", "vote", "leader", "append", "apply"])";
-constexpr const char* kWithCommits = R"(announces: ["term", "vote", "leader", "append", "commit", "match"])";
-constexpr const char* kOfSwim = R"(announces: ["incarnation", "member", "accuse", "declare"] min_suspicion: "1s")";
-constexpr const char* kKillN1 = R"(faults { kind: "crash" at: "4s" lasts: "1s" targets: "n1"
-                                            params { key: "keeps" value: "all" } })";
-
-// "term term=1; $ sleep 1" announces {"fact":"term","term":"1"}, and runs that command.
-std::string Script(const std::string& steps) {
-  std::string script;
-  for (const absl::string_view step : absl::StrSplit(steps, ';', absl::SkipWhitespace())) {
-    const std::vector<std::string> words = absl::StrSplit(step, ' ', absl::SkipEmpty());
-    if (words.front() == "$") {
-      absl::StrAppend(&script, step.substr(step.find('$') + 1), "\n");
-      continue;
-    }
-    absl::StrAppend(&script, R"(echo '{"fact":")", words.front(), "\"");
-    for (std::size_t i = 1; i < words.size(); ++i) {
-      const std::vector<std::string> field = absl::StrSplit(words[i], '=');
-      absl::StrAppend(&script, ",\"", field[0], "\":\"", field[1], "\"");
-    }
-    script += "}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT\n";
-  }
-  return script;
-}
-
-// Each start says the next of these.
-std::string Lives(const std::vector<std::string>& lives) {
-  std::string steps;
-  for (std::size_t life = 0; life < lives.size(); ++life) {
-    absl::StrAppend(&steps, "$ if ! test -e life", life, "\nthen : >life", life, ";", lives[life],
-                    "; $ exec sleep 9999\nfi;");
-  }
-  return steps;
-}
-
-// At 1 s n0 is elected, and at 2 s it applies the first entry. `more` follows at 3 s.
-std::string Leader(const std::string& more = "") {
-  return "recovered; term term=1; vote term=1; $ sleep 1; leader term=1; append index=1 term=1 digest=a; $ sleep 1;"
-         "apply index=1; $ sleep 1;" +
-         more;
-}
-std::string Follower(const std::string& more = "") {
-  return "recovered; term term=1; vote term=1 for=n0; $ sleep 1.5; append index=1 term=1 digest=a; $ sleep 1;"
-         "apply index=1; $ sleep 0.5;" +
-         more;
-}
-constexpr const char* kDiskOfFollower = "term term=1; vote term=1 for=n0; append index=1 term=1 digest=a;";
-
-class Facts : public testing::Test, public harness::Workspace {
- protected:
-  std::string Run(int code, const std::vector<std::string>& nodes, const std::string& facts = kOfRaft,
-                  const std::string& rest = "") {
-    for (std::size_t node = 0; node < nodes.size(); ++node)
-      Write(absl::StrCat("n", node, ".sh"), Script(nodes[node]) + "echo done; exec sleep 9999\n");
-    Write("s.txtpb", absl::StrCat(R"(cluster { programs { command: "sh {{scenario}}/{{name}}.sh" nodes: )",
-                                  nodes.size(), " facts { ", facts, R"( } } } run { duration: "8s" } )", rest));
-    return Exits(code, "run s.txtpb --allow-programs --verbose --save s.seed");
-  }
-  std::string Refusal(const std::string& facts) { return Run(3, {""}, facts); }
-};
 
 TEST_F(Facts, ACorrectClusterHoldsUnderTheRulesOfRaft) {
   const std::string report = Run(0, {Leader(), Follower(), Follower()});
@@ -186,7 +118,7 @@ TEST_F(Facts, ACommitIndexMayBeginBelowASnapshot) {
   Run(0,
       {first + "leader term=1;" + second + "$ sleep 1; match follower=n1 index=2; commit index=2",
        Lives({first + second + "$ sleep 2; commit index=1",
-              "term term=1; snapshot index=2 term=1; recovered; commit index=1; commit index=2"})},
+              "term term=1; vote term=1 for=n0; snapshot index=2 term=1; recovered; commit index=1; commit index=2"})},
       kWithCommits, kKillN1);
 }
 
@@ -207,14 +139,112 @@ TEST_F(Facts, NodesHaveAddressesOrTheirOwnIds) {
   EXPECT_THAT(run(2, "8"), HasSubstr(R"(no node is called "8")"));
 }
 
-TEST_F(Facts, AContradictionIsTheAdaptersMistakeAndShowsItsLine) {
-  const auto mistake = [&](const std::string& step) { return Run(2, {Leader(), Follower(step), Follower()}); };
-  EXPECT_THAT(mistake("append index=3 term=1 digest=c"),
-              AllOf(HasSubstr("the adapter made a mistake"), HasSubstr(R"({"fact":"append","index":"3")"),
-                    HasSubstr("from entry 1 to entry 3")));
-  EXPECT_THAT(mistake("apply index=4611686018427387904"), HasSubstr("its log ends at entry 1"));
-  EXPECT_THAT(mistake("snapshot index=9 term=1"), HasSubstr("no node has announced an entry 9 of term 1"));
-  EXPECT_THAT(mistake("recovered"), HasSubstr("has said `recovered` before"));
+TEST_F(Facts, AnImpossibleFactIsAViolationThatNamesBothSuspects) {
+  const auto violation = [&](const std::string& step) { return Run(1, {Leader(), Follower(step), Follower()}); };
+  EXPECT_THAT(violation("apply index=4611686018427387904"), HasSubstr("of any node ends at entry 1"));
+  EXPECT_THAT(violation("snapshot index=9 term=1"), HasSubstr("no node has announced an entry 9 of term 1"));
+  EXPECT_THAT(violation("append index=3 term=1 digest=c"),
+              AllOf(HasSubstr("possible-facts"), HasSubstr("either the library has a bug, or the adapter"),
+                    HasSubstr(R"({"fact":"append","index":"3")"), HasSubstr("from entry 1 to entry 3")));
+  Exits(0, "shrink s.seed --allow-programs -o small.seed --max-events 200000");
+  EXPECT_THAT(Exits(0, "explain small.seed --allow-programs"),
+              ContainsRegex("n1 +announced .*from entry 1 to entry 3"));
+}
+
+TEST_F(Facts, ARecoveredLogMayHaveAGapOnlyBelowItsSnapshot) {
+  const std::string more = "append index=2 term=1 digest=b; append index=3 term=1 digest=c;";
+  const auto run = [&](int code, const std::string& disk) {
+    return Run(code,
+               {Leader(more + "$ sleep 0.5; apply index=2"),
+                Lives({Follower(more), "term term=1; vote term=1 for=n0;" + disk}), Follower(more + "apply index=2")},
+               kOfRaft, kKillN1);
+  };
+  const std::string ends = "append index=1 term=1 digest=a; append index=3 term=1 digest=c; recovered";
+  run(0, "snapshot index=2 term=1;" + ends);
+  EXPECT_THAT(run(1, ends), HasSubstr("from entry 1 to entry 3"));
+  EXPECT_THAT(run(1, "append index=0 term=0 digest=0"), HasSubstr("after a restart, but no log has such an entry"));
+}
+
+TEST_F(Facts, ACampaignForgivesNeitherAnImpossibleFactNorAMisuse) {
+  const auto fuzz = [&](int code, const std::string& step) {
+    const std::string rarely =
+        "$ read id </proc/sys/kernel/random/uuid\n if test -z \"${id##0*}\"\nthen :;" + step + "; $ fi";
+    Run(0, {Leader(), Follower(), Follower()});
+    Write("n1.sh", Script(Follower(rarely)) + "exec sleep 9999\n");
+    return Exits(code, "fuzz s.txtpb --allow-programs --runs 40 --no-shrink --max-undecided 50%");
+  };
+  EXPECT_THAT(fuzz(1, "apply index=2"), HasSubstr("possible-facts"));
+  EXPECT_THAT(fuzz(2, "recovered"), HasSubstr("has said `recovered` before"));
+}
+
+TEST_F(Facts, EqualDigestsShowNothing) {
+  const auto run = [&](int code, const std::string& digest) {
+    const std::string more = "append index=2 term=1 digest=" + digest;
+    return Run(code, {Leader(more), Follower(more), Follower(more)});
+  };
+  run(0, "b");
+  EXPECT_THAT(run(2, "a"), HasSubstr("all entries have the same `digest`"));
+}
+
+TEST_F(Facts, AResendIsAViolationOnlyIfTheScenarioAsks) {
+  const std::string first = "recovered; term term=1; vote term=1 for=n0; $ sleep 1; append index=1 term=1 digest=a;";
+  const std::vector<std::string> nodes{
+      first +
+          "leader term=1; $ sleep 1; match follower=n1 index=1 next=1; commit index=1; append index=2 term=1 digest=b",
+      first + "$ sleep 2; commit index=1"};
+  Run(0, nodes, kWithCommits);
+  EXPECT_THAT(Run(1, nodes, std::string(kWithCommits) + " next_above_match: true"),
+              ContainsRegex("next-above-match +violated"));
+  Write("old.seed", absl::StrReplaceAll(Read("s.seed"), {{"kernel: 6", "kernel: 5"},
+                                                         {"next_above_match: true", ""},
+                                                         {"next-above-match", "match-monotone"}}));
+  EXPECT_THAT(Exits(0, "replay old.seed --allow-programs"), HasSubstr("violated match-monotone as recorded"));
+}
+
+TEST_F(Facts, OnlyACampaignNeedsAnElection) {
+  const std::string patterns =
+      R"(logged { fact: "id" pattern: "I am {id}" } logged { fact: "term" pattern: "in term {term}" }
+                                  logged { fact: "leader" pattern: "I lead" })";
+  EXPECT_THAT(Run(0, {"$ echo I am a", "$ echo I am b"}, patterns), HasSubstr("has checked no whole election"));
+  EXPECT_THAT(Exits(2, "fuzz s.txtpb --allow-programs --runs 4"), HasSubstr("no node announced `leader` in any run"));
+  const std::string leads = "$ echo in term 2; $ echo I lead";
+  Write("n0.sh", Script("$ echo I am a\nread id </proc/sys/kernel/random/uuid\nif test -z \"${id##[0-7]*}\"\nthen :;" +
+                        leads + "; $ fi") +
+                     "exec sleep 9999");
+  Exits(0, "fuzz s.txtpb --allow-programs --runs 12");
+  EXPECT_THAT(Run(1, {leads, leads}, patterns), HasSubstr("both elected in term 2"));
+}
+
+TEST_F(Facts, APatternOfAnIdThatNeverMatchesIsNamed) {
+  const auto run = [&](int code, const std::string& before) {
+    return Run(code, {R"($ echo '"msg":"a1 became follower"'; $ echo voted for a1 in 1)"},
+               R"(logged { fact: "vote" pattern: "voted for {for} in {term}" } logged { fact: "id" pattern: ")" +
+                   before + R"({id} became" })");
+  };
+  run(0, "");
+  EXPECT_THAT(run(2, "INFO: "), AllOf(HasSubstr("the pattern of `id` matched no line"), Not(HasSubstr("adapter"))));
+}
+
+TEST_F(Facts, ASwarmLeavesAMemberDownWhichTheOthersMustNotice) {
+  const std::string sees_all =
+      "incarnation incarnation=1; $ sleep 0.1; member member=n0 incarnation=1 status=alive;"
+      "member member=n1 incarnation=1 status=alive; member member=n2 incarnation=1 status=alive";
+  const std::string facts = R"(announces: ["incarnation", "member"])";
+  Run(0, {sees_all, sees_all, sees_all}, facts);
+  Write("s.txtpb", Read("s.txtpb") + " swarm {}");
+  const std::string fuzz = "fuzz s.txtpb --allow-programs --runs 20 --no-shrink --set run.until=swim-completeness";
+  EXPECT_THAT(Exits(1, fuzz + " --set run.core=quorum --keep-going"), HasSubstr("swim-completeness"));
+}
+
+TEST_F(Facts, TheSearchForASecondViolationHasABudget) {
+  const auto run = [&](const std::string& budget) {
+    Run(1, {Leader("$ for i in 1 2 3 4 5 6 7 8 9\ndo sleep 0.1\ndone; append index=2 term=1 digest=b"),
+            Follower("vote term=1 for=n2; append index=2 term=1 digest=c"), Follower()});
+    return Exits(
+        1, "run s.txtpb --allow-programs --set run.until=log-matching --set run.max_calls_after_violation=" + budget);
+  };
+  EXPECT_THAT(run("100000"), ContainsRegex("VIOLATED +log-matching"));
+  EXPECT_THAT(run("50"), ContainsRegex("VIOLATED +vote-once"));
 }
 
 TEST_F(Facts, AMalformedFactIsAnErrorWithItsLine) {
@@ -283,6 +313,8 @@ TEST_F(Facts, TheRulesOfSwimJudgeBeliefs) {
   const std::string suspects = "accuse member=n1; member member=n1 incarnation=1 status=suspect;";
   run(0, suspects + "$ sleep 1.5; declare member=n1; member member=n1 incarnation=1 status=dead; declare member=n1;");
   EXPECT_THAT(run(1, suspects + "$ sleep 0.5; declare member=n1;"), HasSubstr("the minimum is 1.000000s"));
+  run(0,
+      "accuse member=n1; $ sleep 0.2; member member=n1 incarnation=1 status=suspect; $ sleep 0.9; declare member=n1;");
   EXPECT_THAT(run(1, suspects + "member member=n1 incarnation=1 status=alive;"), HasSubstr("having known that"));
 }
 

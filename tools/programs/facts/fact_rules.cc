@@ -5,8 +5,10 @@
 #include <span>
 #include <variant>
 
+#include "absl/strings/str_join.h"
 #include "protocols/core/text.h"
 #include "sim/pattern.h"
+#include "sim/programs/report.h"
 
 namespace tools::programs {
 namespace fact_rules {
@@ -40,11 +42,12 @@ void SelectFactRules(Setup& setup) {
   if (kinds.Has(kLeader)) setup.Announces<facts::LeaderElected>();
   if (kinds.Has(kAppend)) {
     setup.Announces<facts::EntryAppended, facts::LogTruncated, facts::LogRecovered, facts::SnapshotTaken,
-                    facts::SnapshotRestored>();
+                    facts::SnapshotRestored, facts::LogComplete, facts::PromisesRecovered, facts::FactImpossible>();
   }
-  if (kinds.Has(kCommit)) setup.Announces<facts::Committed>();
-  if (kinds.Has(kApply)) setup.Announces<facts::Committed, facts::EntryApplied>();
+  if (kinds.Has(kCommit) || kinds.Has(kApply)) setup.Announces<facts::Committed, facts::CommittedUnsaved>();
+  if (kinds.Has(kApply)) setup.Announces<facts::EntryApplied>();
   if (kinds.Has(kMatch)) setup.Announces<facts::MatchAdvanced>();
+  if (setup.plan.programs->facts->next_above_match) setup.Announces<facts::NoResendsPromised>();
   if (kinds.Has(kMember)) setup.Announces<facts::ViewRecovered, facts::IncarnationTaken, facts::MemberSeen>();
   if (kinds.Has(kDeclare)) setup.Announces<facts::MemberAccused, facts::MemberDeclaredDead>();
   if (kinds.Has(kAnswered)) setup.Announces<facts::MemberAnswered>();
@@ -66,6 +69,8 @@ FactRules::FactRules(const Setup& setup, const Announcements& announcements, inv
   }
   for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node)
     panel.OnFact(core::NodeId{node}, facts::MembershipAdopted{{}, fact_rules::MembershipOf(plan_)});
+  // A seed file of 0.4.0 keeps the rule on the next index, as a part of match-monotone.
+  if (setup.plan.programs->machines.front().kernel.is_sixth_or_later()) Tell(facts::kNobody, facts::ResendsAllowed{});
 }
 
 template <class F>
@@ -135,8 +140,9 @@ bool FactRules::Has(std::string_view invariant) const { return std::ranges::coun
 bool FactRules::Waits() const {
   if (announcements_.has_stopped()) return false;
   return plan_.all.Has(FactKind::kMember) || (last_write_ && announcements_.MissingSince(*last_write_)) ||
-         std::ranges::any_of(healed_,
-                             [&](std::uint32_t node) { return Lags(node) || !announcements_.HasSpoken(node); });
+         std::ranges::any_of(healed_, [&](std::uint32_t node) {
+           return Lags(node) || !announcements_.HasSpoken(node) || announcements_.HasUnsavedCommit(node);
+         });
 }
 
 std::string FactRules::SilentLaggard() const {
@@ -156,6 +162,7 @@ void FactRules::AtEnd() {
     if (rule.is_of_healed_core && announcements_.has_stopped()) rule.monitor->excuse = "its facts have stopped";
     if (rule.is_of_healed_core && !laggard.empty()) rule.monitor->excuse = rule.monitor->undecided = laggard;
     if (!shortfall.empty()) rule.monitor->excuse = rule.monitor->undecided = shortfall;
+    rule.monitor->details.is_hopeless |= announcements_.is_misused();
   }
   if (!plan_.all.Has(FactKind::kMember)) return;
   // The invariants assume that a node begins with a list of all members. One that never heard of a member that stays
@@ -175,6 +182,22 @@ std::string FactRules::LastFacts() const {
   return "the last facts came from " + text + "; if a node's log shows later work, its adapter is to blame";
 }
 
+// Without a log, the rules have nothing to check in a run without an election.
+void FactRules::NoteAbsentElections(sim::Report& report) const {
+  std::vector<std::string> absent;
+  for (const auto& [name, times] : report.programs->occasional_facts = announcements_.OccasionalFacts()) {
+    if (times == 0) absent.push_back("`" + name + "`");
+  }
+  if (absent.empty() || report.violation || !report.cut_short.empty()) return;
+  const std::string why = "no node has announced " + absl::StrJoin(absent, " or ");
+  for (sim::MonitorReport& monitor : report.monitors) {
+    if (!Has(monitor.name) || monitor.judged > 0 || monitor.undecided) continue;
+    monitor.no_occasion = true;
+    monitor.explanation = why;
+  }
+  report.notes.push_back({"cluster.programs", why + ", so this run has checked no whole election"});
+}
+
 // After a betrayal by a disk, the rules keep only their earlier results.
 void FactRules::Finish(sim::Report& report) const {
   if (report.violation && std::ranges::count(fact_rules::kOfLaggards, report.violation->monitor) > 0)
@@ -182,6 +205,7 @@ void FactRules::Finish(sim::Report& report) const {
   // A library may have several bugs under one invariant. Each check of safety is a failure of its own.
   if (report.violation && invariants::HasTraits(report.violation->monitor, invariants::kInCausalOrder))
     report.violation->details.signature = sim::ShapeOf(report.violation->explanation);
+  NoteAbsentElections(report);
   std::ranges::sort(report.monitors, {}, &sim::MonitorReport::name);
   // A correct run may well have no snapshot or suspicion, and Shortfall has asked for the other facts.
   std::erase_if(report.announced, [](const auto& fact) {

@@ -53,6 +53,7 @@ class FactRules {
   void OnStart(core::NodeId node);
   void OnOperation(const facts::Engine& fact);
   void BeginClosing();
+  void NoteAbsentElections(sim::Report& report) const;
   [[nodiscard]] bool Lags(std::uint32_t node) const { return members_[node].applied < owed_; }
   [[nodiscard]] std::string SilentLaggard() const;
   [[nodiscard]] std::string LastFacts() const;

@@ -24,6 +24,10 @@ void Computer::HearLogLine(const std::string& line) {
 // It runs within a system call, so it leaves an error to Run.
 void Computer::Hear(absl::StatusOr<Statement> statement, std::string_view line) {
   if (step_ == nullptr || !malformed_fact_.empty()) return;
+  // A library may read such a number from a torn file.
+  if (absl::IsOutOfRange(statement.status()) && starts_ > 1 &&
+      cluster_.setup.plan.programs->facts->all.Has(FactKind::kAppend))
+    return cluster_.announcements->TakeGarbage(line, [this](Fact fact) { Announce(std::move(fact)); });
   if (!statement.ok()) {
     malformed_fact_ = "has an adapter that announces a malformed fact: " +
                       Excerpt(std::string(statement.status().message()), kLongestRemark) + "\n    " +
@@ -43,6 +47,17 @@ void Computer::TakeRoleOf(const Fact& fact, std::string_view line) {
   if (std::holds_alternative<facts::EpochEntered>(fact)) TakeRole(sim::Role::kFollower, "");
   if (vote != nullptr && core::Number(vote->candidate) == node_) TakeRole(sim::Role::kCandidate, "");
   if (std::holds_alternative<facts::LeaderElected>(fact)) TakeRole(sim::Role::kLeader, Excerpt(line, kLongestRemark));
+}
+
+// A paused node, or one whose disk refuses its writes, cannot save.
+void Computer::ReviewFacts(core::TrueTime time, Emit emit) {
+  if (!AnnouncesFacts() || !behaviour_) return;
+  if (paused_ || !life_.excuse.empty() || !behaviour_->machine()->running()) HoldFacts(time);
+  cluster_.announcements->ReviewUnsaved(node_, time, emit);
+}
+
+void Computer::HoldFacts(core::TrueTime until) {
+  if (AnnouncesFacts()) cluster_.announcements->Hold(node_, until);
 }
 
 void Computer::SuspendFacts() {

@@ -17,20 +17,15 @@ bool Holds(const Log& log, std::uint64_t index, std::uint64_t term) {
   return index == 0 || (index <= log.size() && log[index - 1].term == term);
 }
 
-void RequireEntry(std::uint64_t index, std::uint64_t last) {
-  if (index <= last) return;
-  throw Contradiction{absl::StrCat("its log ends at entry ", last,
-                                   "; announce `append` or `snapshot` before any other use of an entry")};
-}
-
-Contradiction UnknownLogOf(std::uint32_t node) {
+Misuse UnknownLogOf(std::uint32_t node) {
   return {absl::StrCat("the log of n", node, " is unknown, since that node has never said `recovered`")};
 }
 
 void RequireNoGap(std::uint64_t index, std::uint64_t last) {
   if (index <= last + 1) return;
   throw Contradiction{absl::StrCat("its log would go from entry ", last, " to entry ", index,
-                                   "; announce each entry in between, or the `snapshot` that covers them")};
+                                   " without a snapshot of those in between"),
+                      "a gap in a log"};
 }
 
 }  // namespace
@@ -44,25 +39,31 @@ void Replicas::OnStart(std::uint32_t node) {
 
 void Replicas::Take(std::uint32_t node, const Statement& statement, Emit emit) {
   Replica& replica = replicas_[node];
+  if (statement.kind == FactKind::kAppend) NoteDigest(statement);
   if (replica.life.recovery && statement.kind == FactKind::kRecovered) return EndRecovery(replica, emit);
   if (replica.life.recovery) return NoteRecovering(*replica.life.recovery, statement);
   switch (statement.kind) {
     case FactKind::kTerm:
+      if (!statement.is_logged) replica.saved.term = {*statement.term};
       return Enter(replica, *statement.term, statement.is_logged, emit);
     case FactKind::kVote:
+      if (!statement.is_logged) replica.saved = {replica.saved.term, {*statement.term}, statement.other};
       Reach(replica, statement, emit);
       return CastVote(replica, {*statement.term, statement.other}, statement.is_logged, emit);
     case FactKind::kLeader:
       Reach(replica, statement, emit);
-      return Lead(replica, *statement.term, emit);
+      if (!replica.life.term) throw Misuse{"it has no term, and the node has announced none since its start"};
+      return Lead(replica, statement.term.value_or(*replica.life.term), emit);
     case FactKind::kAppend:
       Reach(replica, statement, emit);
-      return Append(replica, statement, emit);
+      Append(replica, statement, emit);
+      return CommitIfSaved(replica, emit);
     case FactKind::kTruncate:
       return Truncate(replica, statement.index, emit);
     case FactKind::kSnapshot:
       Reach(replica, statement, emit);
-      return Restore(replica, statement.index, *statement.term, emit);
+      Restore(replica, statement.index, *statement.term, emit);
+      return CommitIfSaved(replica, emit);
     case FactKind::kCommit:
       // A commit index may begin at 0 and grow, although a snapshot has more (Raft, Figure 2).
       if (std::exchange(replica.life.stated_commit, statement.index) <= statement.index &&
@@ -75,7 +76,7 @@ void Replicas::Take(std::uint32_t node, const Statement& statement, Emit emit) {
       return Match(replica, statement, emit);
     default:
       CHECK(statement.kind == FactKind::kRecovered);
-      throw Contradiction{"it has said `recovered` before; say it once after each start"};
+      throw Misuse{"it has said `recovered` before; say it once after each start"};
   }
 }
 
@@ -90,7 +91,10 @@ void Replicas::NoteRecovering(Recovery& recovery, const Statement& statement) {
     recovery.snapshot = statement.index;
     recovery.snapshot_term = *statement.term;
   } else if (statement.kind == FactKind::kAppend) {
-    if (recovery.entries.empty() || statement.index <= recovery.before_entries) {
+    // Old entries may remain below a snapshot, with a gap after them.
+    const bool follows_gap = statement.index > recovery.before_entries + recovery.entries.size() + 1 &&
+                             statement.index <= recovery.snapshot + 1;
+    if (recovery.entries.empty() || statement.index <= recovery.before_entries || follows_gap) {
       recovery.before_entries = statement.index - 1;
       recovery.entries.clear();
     }
@@ -98,7 +102,7 @@ void Replicas::NoteRecovering(Recovery& recovery, const Statement& statement) {
     recovery.entries.resize(statement.index - 1 - recovery.before_entries);
     recovery.entries.push_back({*statement.term, *statement.digest, statement.is_hidden});
   } else {
-    throw Contradiction{
+    throw Misuse{
         "it has not said `recovered` since its start; first announce the term, vote, snapshot and entries on its disk, "
         R"(and then {"fact":"recovered"})"};
   }
@@ -119,6 +123,10 @@ void Replicas::EndRecovery(Replica& replica, Emit emit) {
   if (disk.vote) CastVote(replica, *disk.vote, true, emit);
   TellWholeLog(replica, emit);
   Restore(replica, disk.snapshot, disk.snapshot_term, emit);
+  if (!has_earlier_rules_) emit(facts::LogComplete{});
+  facts::SavedPromises found{{plan_.written.Has(FactKind::kTerm) ? disk.term : 0}, {}};
+  if (disk.vote && plan_.written.Has(FactKind::kVote)) found = {found.term, {disk.vote->first}, disk.vote->second};
+  emit(facts::PromisesRecovered{std::exchange(replica.saved, found), found});
 }
 
 // --- elections ---
@@ -155,8 +163,8 @@ void Replicas::Lead(Replica& replica, std::uint64_t term, Emit emit) {
 // --- the log ---
 
 void Replicas::Append(Replica& replica, const Statement& statement, Emit emit) {
-  const Entry entry{*statement.term, *statement.digest, statement.is_hidden};
   const std::uint64_t index = statement.index;
+  const Entry entry{*statement.term, *statement.digest, statement.is_hidden || index <= replica.life.hidden_until};
   replicas::RequireNoGap(index, replica.log.size());
   if (index <= replica.base || (index <= replica.log.size() && replica.log[index - 1].Equals(entry))) return;
   Truncate(replica, index, emit);
@@ -180,7 +188,9 @@ void Replicas::Restore(Replica& replica, std::uint64_t index, std::uint64_t term
   if (!is_kept) TellWholeLog(replica, emit);
   // The node that committed its last entry may not have said so, and so the term of that commit is unknown.
   if (index > committed_.size()) Commit(replica, index, highest_term_, emit);
-  replica.life.committed = replica.life.applied = index;
+  if (replica.life.unsaved <= index) replica.life.unsaved = 0;
+  if (replica.life.unsaved == 0) replica.life.committed = index;
+  replica.life.applied = index;
   emit(facts::SnapshotRestored{{index}, {term}, core::FingerprintOf(term)});
 }
 
@@ -198,8 +208,9 @@ Replicas::Log Replicas::EntriesUpTo(std::uint64_t index, std::uint64_t term) con
     Log first(index, {term, {}, true});
     return first;
   }
-  throw Contradiction{absl::StrCat("no node has announced an entry ", index, " of term ", term,
-                                   ", with which its snapshot ends; give the index and term of that entry")};
+  throw Contradiction{
+      absl::StrCat("no node has announced an entry ", index, " of term ", term, ", with which that snapshot ends"),
+      "a snapshot of unknown entries"};
 }
 
 void Replicas::TellWholeLog(const Replica& replica, Emit emit) const {
@@ -212,44 +223,119 @@ void Replicas::TellWholeLog(const Replica& replica, Emit emit) const {
     emit(facts::EntryAppended{{known + 1}, {replica.log[known].term}, replica.log[known].digest});
 }
 
-// Many libraries count the entries that they begin with as committed, before any other node has started.
-void Replicas::Commit(Replica& replica, std::uint64_t index, std::uint64_t term, Emit emit) {
-  replicas::RequireEntry(index, replica.log.size());
-  if (!has_elected_ || std::exchange(replica.life.committed, index) == index) return;
-  if (index > 0) term = std::max(term, replica.log[index - 1].term);
-  if (index > committed_.size()) RequireKnownHolders(index, replica.log[index - 1].term);
-  while (committed_.size() < index) {
-    committed_.push_back(replica.log[committed_.size()]);
-    commit_terms_.push_back(term);
+void Replicas::NoteDigest(const Statement& statement) {
+  if (!first_digest_) first_digest_ = statement.digest;
+  digests_differ_ = digests_differ_ || statement.digest != first_digest_;
+  if (statement.is_hidden) return;
+  first_shown_ = std::min(first_shown_, statement.index);
+  last_shown_ = std::max(last_shown_, statement.index);
+}
+
+// --- commits ---
+
+std::uint32_t Replicas::CountHolders(std::uint64_t index, std::uint64_t term) const {
+  return static_cast<std::uint32_t>(
+      std::ranges::count_if(replicas_, [&](const Replica& one) { return replicas::Holds(one.log, index, term); }));
+}
+
+// A majority of disks is enough for a commit, and it need not include the node's own (Ongaro's thesis, §10.2.1). So its
+// disk may lack the entry, or still have the one that it replaces. The fields of `apply` tell if it has used that one.
+const Replicas::Replica& Replicas::HolderOf(Replica& replica, std::uint64_t index, const Statement* applied) const {
+  if (index <= replica.base || plan_.saves_before_commit) return replica;
+  const auto is_meant = [&](const Replica& one) {
+    if (index > one.log.size()) return false;
+    const Entry& entry = one.log[index - 1];
+    return index <= committed_.size() ? entry.Equals(committed_[index - 1])
+                                      : CountHolders(index, entry.term) >= core::Majority(plan_.nodes);
+  };
+  const bool has_own = index <= replica.log.size();
+  if (has_own) {
+    const Entry& own = replica.log[index - 1];
+    const bool names_own = applied != nullptr && (applied->term || applied->digest) &&
+                           applied->term.value_or(own.term) == own.term &&
+                           applied->digest.value_or(own.digest) == own.digest;
+    if (has_earlier_rules_ || names_own || is_meant(replica)) return replica;
   }
-  // A node that keeps its commit index on disk may announce it before it has learnt that term again.
-  emit(facts::Committed{{index}, {index > 0 ? std::max(term, commit_terms_[index - 1]) : term}});
+  if (const auto holder = std::ranges::find_if(replicas_, is_meant); holder != replicas_.end()) return *holder;
+  if (has_own) return replica;
+  // The invariants will reject this commit.
+  return *std::ranges::max_element(replicas_, {}, [index](const Replica& one) {
+    return index <= one.log.size() ? std::pair(one.log[index - 1].term + 1, index)
+                                   : std::pair<std::uint64_t, std::uint64_t>(0, one.log.size());
+  });
+}
+
+void Replicas::RequireEntry(const Replica& holder, std::uint64_t index) const {
+  if (index <= holder.log.size()) return;
+  if (!plan_.saves_before_commit) RequireKnownHolders(index, 0);
+  throw Contradiction{absl::StrCat(plan_.saves_before_commit ? "its log" : "the longest log of any node",
+                                   " ends at entry ", holder.log.size()),
+                      "an entry beyond the log"};
 }
 
 // An entry that seems to lack its majority may be on a node that has told nothing.
 void Replicas::RequireKnownHolders(std::uint64_t index, std::uint64_t term) const {
-  std::uint32_t holders = 0, unknown = 0, last_unknown = 0;
+  std::uint32_t unknown = 0, last_unknown = 0;
   for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node) {
-    holders += replicas::Holds(replicas_[node].log, index, term) ? 1 : 0;
     unknown += replicas_[node].is_known ? 0 : 1;
     if (!replicas_[node].is_known) last_unknown = node;
   }
-  const std::uint32_t majority = core::Majority(plan_.nodes);
+  const std::uint32_t holders = CountHolders(index, term), majority = core::Majority(plan_.nodes);
   if (holders < majority && holders + unknown >= majority) throw replicas::UnknownLogOf(last_unknown);
+}
+
+// Many libraries count the entries that they begin with as committed, before any other node has started.
+void Replicas::Commit(Replica& replica, std::uint64_t index, std::uint64_t term, Emit emit, const Statement* applied) {
+  if (!has_elected_) {
+    if (plan_.saves_before_commit) RequireEntry(replica, index);
+    replica.life.unsaved = index > replica.log.size() ? index : 0;
+    return;
+  }
+  if (std::exchange(replica.life.committed, index) == index) return;
+  // committed-is-durable rejects this, as it does for any protocol.
+  if (plan_.saves_before_commit && index > replica.log.size()) emit(facts::Committed{{index}, {term}});
+  const Replica& holder = HolderOf(replica, index, applied);
+  RequireEntry(holder, index);
+  if (index > 0) term = std::max(term, holder.log[index - 1].term);
+  if (index > committed_.size()) RequireKnownHolders(index, holder.log[index - 1].term);
+  while (committed_.size() < index) {
+    committed_.push_back(holder.log[committed_.size()]);
+    commit_terms_.push_back(term);
+  }
+  // A node that keeps its commit index on disk may announce it before it has learnt that term again.
+  if (index > 0) term = std::max(term, commit_terms_[index - 1]);
+  replica.life.unsaved = &holder == &replica ? 0 : index;
+  if (&holder == &replica) return emit(facts::Committed{{index}, {term}});
+  emit(facts::CommittedUnsaved{{index}, {term}, core::NodeId{static_cast<std::uint32_t>(&holder - replicas_.data())}});
+}
+
+void Replicas::CommitIfSaved(Replica& replica, Emit emit) {
+  const std::uint64_t index = replica.life.unsaved;
+  if (index == 0 || index > replica.log.size()) return;
+  const bool is_told = index == replica.life.committed && index <= committed_.size();  // or it came before any election
+  if (is_told && !replica.log[index - 1].Equals(committed_[index - 1])) return;
+  replica.life.unsaved = 0;
+  if (is_told) emit(facts::Committed{{index}, {std::max(replica.highest_term, commit_terms_[index - 1])}});
 }
 
 void Replicas::Apply(Replica& replica, const Statement& statement, Emit emit) {
   const std::uint64_t index = statement.index;
-  replicas::RequireEntry(index, replica.log.size());
   if (!has_elected_) {
-    for (std::uint64_t at = index; at > 0 && !replica.log[at - 1].is_hidden; --at) replica.log[at - 1].is_hidden = true;
+    Commit(replica, std::max(index, replica.life.unsaved), replica.highest_term, emit);
+    replica.life.hidden_until = index;
+    for (std::uint64_t at = std::min<std::uint64_t>(index, replica.log.size());
+         at > 0 && !replica.log[at - 1].is_hidden; --at)
+      replica.log[at - 1].is_hidden = true;
     return;
   }
   if (!plan_.all.Has(FactKind::kCommit) && index > replica.life.committed)
-    Commit(replica, index, replica.highest_term, emit);
-  for (std::uint64_t at = replica.life.applied; at + 1 < index && replica.log[at].is_hidden; ++at)
-    emit(facts::EntryApplied{{at + 1}, {replica.log[at].term}, replica.log[at].digest});
-  const Entry& entry = replica.log[index - 1];
+    Commit(replica, index, replica.highest_term, emit, &statement);
+  const Replica& holder = HolderOf(replica, index, &statement);
+  RequireEntry(holder, index);
+  const Log& log = holder.log;
+  for (std::uint64_t at = replica.life.applied; at + 1 < index && log[at].is_hidden; ++at)
+    emit(facts::EntryApplied{{at + 1}, {log[at].term}, log[at].digest});
+  const Entry& entry = log[index - 1];
   replica.life.applied = index;
   emit(facts::EntryApplied{{index}, {statement.term.value_or(entry.term)}, statement.digest.value_or(entry.digest)});
 }

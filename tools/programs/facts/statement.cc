@@ -38,7 +38,9 @@ absl::Status SetNumber(const Field& field, Statement& to) {
   std::uint64_t number = 0;
   const char* const end = field.text.data() + field.text.size();
   const auto [stop, error] = std::from_chars(field.text.data(), end, number, field.base);
-  if (error != std::errc() || stop != end || number > kLargestNumber) return Want(field, "a whole number up to 2^62");
+  constexpr const char* kNumber = "a whole number up to 2^62";
+  if (error != std::errc() || stop != end) return Want(field, kNumber);
+  if (number > kLargestNumber) return absl::OutOfRangeError(Want(field, kNumber).message());
   if (field.name == "at_ms" && number > kLatestMillisecond) return Want(field, "milliseconds up to 2^43");
   if (field.name == "term") to.term = number;
   if (field.name == "next") to.next = number;
@@ -47,7 +49,7 @@ absl::Status SetNumber(const Field& field, Statement& to) {
   if (field.name == "index" || field.name == "from") to.index = number;
   const bool is_of_entry = to.kind == FactKind::kAppend || to.kind == FactKind::kApply;
   if (number == 0 && (field.name == "from" || (field.name == "index" && is_of_entry)))
-    return Want(field, "at least 1, since a log begins at 1");
+    return absl::OutOfRangeError(Want(field, "at least 1, since a log begins at 1").message());
   return absl::OkStatus();
 }
 

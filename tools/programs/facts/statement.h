@@ -29,13 +29,18 @@ struct Statement {
   core::NodeId other{};  // the node with that name, or else the one that speaks; the reader leaves it unset
 };
 
-// `object` is valid JSON. An error says what is malformed.
+// `object` is valid JSON. An error says what is malformed. Its code is kOutOfRange for a number that no log can have.
 absl::StatusOr<Statement> ReadStatement(std::string_view object);
 // Unset: the line does not match.
 std::optional<absl::StatusOr<Statement>> ReadStatement(const sim::programs::LoggedFact& logged, std::string_view line);
 
-// Thrown for a statement that cannot be true together with earlier ones, whatever bugs the protocol has.
+// Thrown for a statement that cannot be true together with earlier ones. A bug of the library may be the reason.
 struct Contradiction {
+  std::string why;
+  const char* kind;  // for facts::FactImpossible
+};
+// Thrown for a statement that cannot be judged, since the adapter or a pattern has not kept the rules of the format.
+struct Misuse {
   std::string why;
 };
 
