@@ -111,6 +111,9 @@ bool FailsAlike(const Failure& original, const std::optional<Failure>& now) {
 
 bool IsFoundAgain(const Failure& recorded, const std::optional<Failure>& now) {
   if (now && now->names_only_service && now->invariant == recorded.invariant && !now->is_known_gap) return true;
+  // A file of 0.4.0 names a test without its suites.
+  const auto has_longer_name = [&](const std::string& test) { return test.ends_with(" > " + recorded.tests.front()); };
+  if (now && !recorded.tests.empty() && std::ranges::any_of(now->tests, has_longer_name)) return true;
   return FailsAlike(recorded, now) ||
          (now && (failures::FailsNamedCheck(recorded, *now) ||
                   (failures::HaveFunctions(recorded, *now) && recorded.function == now->function)));

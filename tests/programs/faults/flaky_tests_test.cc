@@ -58,6 +58,11 @@ TEST_F(FlakyTests, TheExitStatusIsTheVerdict) {
   EXPECT_THAT(Exits(0, "run --verbose -- quiet"), HasSubstr("election-safety"));
 }
 
+TEST_F(FlakyTests, AFailureByChanceAloneNamesNoSettingOfTheScheduler) {
+  EXPECT_THAT(Script(1, "fuzz", std::string(kOneInFour) + "exit 1; esac"),
+              AllOf(HasSubstr("it needs no stall"), Not(HasSubstr("cluster.threads"))));
+}
+
 TEST_F(FlakyTests, ATestThatDoesNothingOrNeverEndsDoesNotHold) {
   PlayRunners();
   EXPECT_THAT(Script(2, "run", "echo 'testing: warning: no tests to run'"), HasSubstr("ran no test"));
@@ -199,7 +204,7 @@ TEST_F(FlakyTests, ADeletedTestIsNotFixed) {
   Script(1, "fuzz --shrink-events 300000",
          "echo '=== RUN   TestA/b\n--- FAIL: TestA (0s)\n    --- FAIL: TestA/b (0s)'; exit 1");
   Write("t.sh", "echo '--- PASS: TestA (0s)\n    --- PASS: TestA/bc (0s)'");
-  EXPECT_THAT(Exits(2, replay), HasSubstr("no longer runs"));
+  EXPECT_THAT(Exits(2, replay), AllOf(HasSubstr("no longer runs"), testing::Not(HasSubstr("so far"))));
   Write("t.sh", "echo '--- PASS: TestA (0s)\n    --- PASS: TestA/b (0s)'");
   EXPECT_THAT(Exits(0, replay), HasSubstr("FIXED"));
 }
@@ -323,6 +328,7 @@ TEST_F(FlakyTests, AThreadThatWaitsBusilyRestsWhileAnotherStalls) {
 
 TEST_F(FlakyTests, ALongWatchOfTheClockCostsFewCalls) {
   Exits(0, "run --set run.max_calls=30000 -- ./races awaits_deadline");
+  Exits(0, "run --set run.max_calls=2000 -- ./races reads_raw_clock");
 }
 
 TEST_F(FlakyTests, AServerThatFailsEarlyUnderSomeSeedsIsAFinding) {

@@ -131,6 +131,14 @@ bool AwaitsDeadline() {
   return true;
 }
 
+bool ReadsRawClock() {
+  constexpr int kReadings = 50'000;
+  timespec first{}, last{};
+  clock_gettime(CLOCK_MONOTONIC_RAW, &first);
+  for (int reading = 0; reading < kReadings; ++reading) clock_gettime(CLOCK_MONOTONIC_RAW, &last);
+  return last.tv_sec > first.tv_sec || last.tv_nsec > first.tv_nsec;
+}
+
 // The threads take turns. One waits in a bare loop, and one counts its pauses.
 bool Spins() {
   constexpr int kTurns = 4;
@@ -187,6 +195,7 @@ int main(int argc, char** argv) {
       {"short_sleeps", ShortSleeps},
       {"waits_busily", WaitsBusily},
       {"awaits_deadline", AwaitsDeadline},
+      {"reads_raw_clock", ReadsRawClock},
       {"spins", Spins},
       {"oversells", [] { return SellsOnce({}); }},
       {"oversells_despite_pause", [] { return SellsOnce(std::chrono::milliseconds(3)); }},

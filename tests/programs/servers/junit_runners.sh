@@ -45,3 +45,28 @@ judges ctest --output-junit results.xml
 judges node --test --test-reporter=junit --test-reporter-destination=results.xml
 judges /usr/bin/python3 -m pytest -qq --junitxml=results.xml
 judges /usr/bin/python3 -m pytest -v -s
+
+# A test that passes only in a retry has failed.
+mkdir retried
+echo 'add_test(pays sh -c "test -e tried || ! touch tried")' >retried/CTestTestfile.cmake
+printf 'import os\ndef test_pays(): assert os.path.exists("tried") or os.mkdir("tried")\n' >retried/test_shop.py
+retries() {
+  gives 0 holds passing "$@"
+  gives 1 'fails the test [^ ]*pays: it passes only when' retried "$@"
+}
+retries ctest --repeat until-pass:2 --output-junit results.xml
+retries sh -c 'ctest --output-junit results.xml || ctest --rerun-failed --output-junit results.xml'
+retries /usr/bin/python3 -m pytest --reruns 1 -v -s
+gives 1 'fails a test: it passes only when' retried /usr/bin/python3 -m pytest --reruns 1 -q
+echo '<testsuite><testcase classname="Cart" name="pays"><flakyFailure/></testcase></testsuite>' >retried/results
+gives 1 'fails the test Cart.pays: it passes only when' retried cp results results.xml
+
+# Two tests of Node.js differ only by their blocks.
+mkdir blocks
+names() {
+  echo "const {describe, it} = require('node:test'), fail = () => { throw new Error('no'); };
+    describe('cart', () => { $2; }); describe('shop', () => { $3; });" >blocks/shop.test.js
+  gives 1 "fails the test [^:]*$1 > works" blocks node --test --test-reporter=junit --test-reporter-destination=results.xml
+}
+names cart 'it("works", fail)' 'it("works", () => {})'
+names shop 'it("works", () => {})' 'it("works", fail)'

@@ -33,6 +33,25 @@ TEST(JUnitFile, GivesEachCaseItsNameAndResult) {
   EXPECT_EQ(Cases("<testsuite tests=\"0\"/>"), "");
 }
 
+TEST(JUnitFile, AFailureOutweighsASkipUnlessItWasExpected) {
+  EXPECT_EQ(Cases("<testsuite><testcase name='a'><failure/><skipped/></testcase></testsuite>"), "a failed ;");
+  EXPECT_EQ(Cases("<testsuite><testcase name='a'><failure/><skipped type='todo'/></testcase></testsuite>"),
+            "a skipped;");
+}
+
+TEST(JUnitFile, EachCaseGetsANameOfItsOwn) {
+  auto cases = *tools::programs::ReadJUnit(R"(<testsuites name="all">
+    <testsuite name="cart"><testsuite name="empty"><testcase classname="test" name="works"/></testsuite>
+      <testcase classname="C" name="twice"/><testcase classname="C" name="once"><flakyError/></testcase></testsuite>
+    <testsuite name="shop"><testcase classname="C" name="twice"/>
+      <testcase classname="C" name="again"><failure/></testcase><testcase classname="C" name="again"/></testsuite>
+    </testsuites>)");
+  tools::programs::CompleteNames(cases);
+  std::string names;
+  for (const tools::programs::JUnitCase& one : cases) names += one.name + (one.was_retried ? " retried;" : ";");
+  EXPECT_EQ(names, "cart > empty > works;cart > C.twice;C.once retried;shop > C.twice;C.again retried;C.again (2);");
+}
+
 TEST(JUnitFile, AnotherOrAnUnfinishedFileIsNone) {
   EXPECT_EQ(Cases("<project><testsuite/></project>"), "none");
   const std::string whole = kFile;

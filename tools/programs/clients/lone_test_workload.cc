@@ -1,9 +1,11 @@
-// A test that runs alone. It violates `assertions` if it fails, prints a sanitizer's report, deadlocks or hangs.
+// A test that runs alone. It violates `assertions` if it fails, even once before a retry, prints a sanitizer's report,
+// deadlocks or hangs.
 //
 // A test hangs if it takes far longer than a control run without stalls, although its own stalls have ended. If no
 // control run ends either, the test may only be long, so its run is inconclusive.
 #include <algorithm>
 
+#include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
@@ -38,6 +40,11 @@ bool AsksForListOfTests(const std::string& word) {
   return word == "--gtest_list_tests" || word.starts_with("-test.list") || word.starts_with("--test.list");
 }
 
+bool LetsCTestRetry(const std::string& word) {
+  return absl::StrContains(word, "until-pass:") || absl::StrContains(word, "after-timeout:") ||
+         absl::StrContains(word, "--rerun-failed");
+}
+
 bool IsOptionOfGo(const std::string& word) { return word.starts_with("-test.") || word.starts_with("--test."); }
 
 class LoneTest final : public Program {
@@ -50,6 +57,7 @@ class LoneTest final : public Program {
     if (!had_begun && reports_.has_begun() && !output_.roll.unfinished().empty())
       test_of_report_ = output_.roll.Running();
     output_.Read(line, host().components());
+    if (repeats_until_pass_) output_.ReadRetryOfCTest(line);
   }
 
   // Nothing outside the machine can wake a thread.
@@ -68,8 +76,7 @@ class LoneTest final : public Program {
   bool JudgeExit(const Ending& ending) override {
     const std::string exits = WordsOf(acts::Exits{ending.exit});
     const sim::programs::MachinePlan& plan = setup_.plan.programs->machines.front();
-    if (const auto results = FindJUnitResults(*machine(), plan.command); results && plan.kernel.is_fifth_or_later())
-      output_.Read(*results);
+    if (const auto results = FindJUnitResults(*machine(), plan)) output_.Read(*results);
     if (reports_.has_begun()) {
       ReportSanitizer();
     } else if (HasRunNoTest(StatusOf(ending.exit))) {
@@ -88,6 +95,8 @@ class LoneTest final : public Program {
            {.signature = name.empty() ? unnamed : "fails " + name,
             .exit_status = StatusOf(ending.exit),
             .tests = output_.failed.After(name)});
+    } else if (const std::optional<std::string>& name = output_.roll.retried()) {
+      ReportRetry(*name);
     } else if (const std::string doubt = DoubtAboutSuccess(); !doubt.empty()) {
       setup_.evidence.Failed(kTheLoneTest, doubt);
     } else {
@@ -165,6 +174,14 @@ class LoneTest final : public Program {
     }
   }
 
+  // A retry hides the very failure that the user looks for.
+  void ReportRetry(const std::string& name) {
+    const std::string what = name.empty() ? "fails a test" : "fails the test " + name;
+    Fail(what + ": it passes only when its runner repeats it" + output_.reason, "failed, and passed in a retry",
+         {.signature = name.empty() ? "passes a test only in a retry" : "fails " + name,
+          .tests = output_.failed.After(name)});
+  }
+
   void ReportSanitizer() {
     const std::string name = test_of_report_.value_or(output_.failed.first());
     Fail((name.empty() ? "" : "fails the test " + name + ": it ") + reports_.Text(), "prints a sanitizer's report",
@@ -196,6 +213,7 @@ class LoneTest final : public Program {
   SanitizerReports reports_;
   std::optional<std::string> test_of_report_;  // empty: several ran at once
   core::Duration review_at_ = kPatienceWithTests;
+  bool repeats_until_pass_ = std::ranges::any_of(setup_.plan.programs->machines.front().command, LetsCTestRetry);
   std::optional<core::Duration> usual_length_;
   std::set<std::string> usually_skipped_;
   std::vector<std::string> places_;

@@ -82,8 +82,8 @@ class TestProgram final : public Program {
 
   void TakeNamesFromJUnit() {
     const sim::programs::MachinePlan& plan = setup_.plan.programs->machines[host().node()];
-    const std::optional<JUnitResults> results = FindJUnitResults(*machine(), plan.command);
-    if (results && plan.kernel.is_fifth_or_later() && (results->is_named || failed_.all().empty()) &&
+    const std::optional<JUnitResults> results = FindJUnitResults(*machine(), plan);
+    if (results && (results->is_named || failed_.all().empty()) &&
         std::ranges::any_of(results->cases, &JUnitCase::has_failed))
       failed_.Replace(results->cases);
   }

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <cstdint>
 #include <map>
+#include <set>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/programs/capture.h"
 #include "tools/programs/console.h"
@@ -72,10 +74,26 @@ std::optional<Tag> TakeNextTag(std::string_view& text) {
 }
 
 // CTest repeats the name as the class, and Node.js gives every test the class "test".
-JUnitCase CaseOf(const Tag& tag) {
+JUnitCase CaseOf(const Tag& tag, const std::vector<std::string>& suites) {
   const std::string name = tag.Text("name"), group = tag.Text("classname"), status = tag.Text("status");
   return {.name = group.empty() || group == name || group == "test" ? name : group + "." + name,
-          .is_skipped = status == "disabled" || status == "notrun"};
+          .is_skipped = status == "disabled" || status == "notrun",
+          .suites = Excerpt(absl::StrJoin(suites, ""), kLongestRemark),
+          .has_class = !group.empty() && group != "test"};
+}
+
+// `tag` lies within the case.
+void ReadResult(const Tag& tag, JUnitCase& one, bool& may_fail) {
+  const bool is_flaky = tag.name == "flakyFailure" || tag.name == "flakyError";
+  if (tag.name == "skipped") {
+    one.is_skipped = true;
+    may_fail = tag.Text("type") == "todo";
+  } else if (is_flaky || tag.name == "failure" || tag.name == "error") {
+    if (!one.has_failed && !one.was_retried) one.message = tag.Text("message");
+    (is_flaky ? one.was_retried : one.has_failed) = true;
+  }
+  // Node.js lets a test that is marked "todo" fail, and gives it both children. For others, the failure counts.
+  if (one.has_failed && one.is_skipped) (may_fail ? one.has_failed : one.is_skipped) = false;
 }
 
 class Finder final : public sim::programs::DiskVisitor {
@@ -111,7 +129,8 @@ class Finder final : public sim::programs::DiskVisitor {
     if (!results_ || (is_named && !results_->is_named)) results_ = JUnitResults{.is_named = is_named};
     if (is_named != results_->is_named) return;
     for (JUnitCase& one : *cases) {
-      if (one.has_failed || results_->cases.size() < TestRoll::kMostTests) results_->cases.push_back(std::move(one));
+      if (one.has_failed || one.was_retried || results_->cases.size() < TestRoll::kMostTests)
+        results_->cases.push_back(std::move(one));
     }
   }
 
@@ -124,38 +143,53 @@ class Finder final : public sim::programs::DiskVisitor {
 }  // namespace junit_file
 
 std::optional<std::vector<JUnitCase>> ReadJUnit(std::string_view xml) {
+  constexpr std::size_t kMostSuites = 100;
   std::vector<JUnitCase> cases;
-  std::size_t open_suites = 0;
-  bool is_in_case = false;
+  std::vector<std::string> suites;  // that are open
+  bool is_in_case = false, may_fail = false;
   while (const std::optional<junit_file::Tag> tag = junit_file::TakeNextTag(xml)) {
     const std::string_view name = tag->name;
     if (name == "testsuites" || name == "testsuite") {
-      open_suites += tag->is_empty ? 0 : 1;
-    } else if (open_suites == 0) {
+      const std::string own = name == "testsuite" ? tag->Text("name") : "";
+      if (!tag->is_empty) suites.push_back(own.empty() ? "" : own + " > ");
+      if (suites.size() > kMostSuites) return std::nullopt;
+    } else if (suites.empty()) {
       return std::nullopt;
     } else if (name == "/testsuites" || name == "/testsuite") {
-      --open_suites;
+      suites.pop_back();
     } else if (name == "testcase" || name == "/testcase") {
-      if (name == "testcase") cases.push_back(junit_file::CaseOf(*tag));
+      if (name == "testcase") cases.push_back(junit_file::CaseOf(*tag, suites));
       is_in_case = name == "testcase" && !tag->is_empty;
-    } else if (is_in_case && name == "skipped") {
-      cases.back().is_skipped = true;
-    } else if (is_in_case && (name == "failure" || name == "error") && !std::exchange(cases.back().has_failed, true)) {
-      cases.back().message = tag->Text("message");
+      may_fail = false;
+    } else if (is_in_case) {
+      junit_file::ReadResult(*tag, cases.back(), may_fail);
     }
-    if (open_suites > 0) continue;
-    // Node.js lets a test that is marked "todo" fail, and gives it both children.
-    for (JUnitCase& one : cases) one.has_failed = one.has_failed && !one.is_skipped;
-    return cases;
+    if (suites.empty()) return cases;
   }
   return std::nullopt;
 }
 
+void CompleteNames(std::vector<JUnitCase>& cases) {
+  std::map<std::string, std::set<std::string>> suites_of_name;
+  for (const JUnitCase& one : cases) suites_of_name[one.name].insert(one.suites);
+  std::map<std::string, std::pair<JUnitCase*, std::size_t>> seen;  // the first case of each name, and their number
+  for (JUnitCase& one : cases) {
+    if (!one.has_class || suites_of_name[one.name].size() > 1) one.name.insert(0, one.suites);
+    auto& [first, count] = seen.try_emplace(one.name, &one, 0).first->second;
+    if (++count == 1) continue;
+    one.name += " (" + std::to_string(count) + ")";
+    if (first->has_failed && !one.has_failed && !one.is_skipped) first->was_retried = true;
+  }
+}
+
 std::optional<JUnitResults> FindJUnitResults(const sim::programs::Machine& machine,
-                                             const std::vector<std::string>& command) {
-  junit_file::Finder finder(command);
+                                             const sim::programs::MachinePlan& plan) {
+  if (!plan.kernel.is_fifth_or_later()) return std::nullopt;
+  junit_file::Finder finder(plan.command);
   machine.VisitWrittenFiles(finder);
-  return std::move(finder).Take();
+  std::optional<JUnitResults> results = std::move(finder).Take();
+  if (results && plan.kernel.is_sixth_or_later()) CompleteNames(results->cases);
+  return results;
 }
 
 }  // namespace tools::programs

@@ -60,21 +60,37 @@ std::string RunnerOutput::Culprit() const {
 sim::programs::TestNames RunnerOutput::Names() const {
   std::set<std::string> suspects = failed.all();
   suspects.insert(Culprit());
+  suspects.insert(roll.retried().value_or(""));
   return roll.Names(std::move(suspects));
 }
 
 void RunnerOutput::Read(const JUnitResults& results) {
   if (!results.is_named && !roll.is_blank()) return;
-  roll = {};
+  const std::optional<std::string> retried = std::exchange(roll, {}).retried();
   TestRoll::Totals totals;
   for (const JUnitCase& one : results.cases) {
     roll.End(one.name, one.is_skipped);
     totals.has_pass = totals.has_pass || !one.is_skipped;
     if (one.has_failed && !std::exchange(totals.has_failure, true) && reason.empty() && !one.message.empty())
       reason = " | " + one.message;
+    if (one.was_retried) roll.Retry(one.name);
+    // pytest gives a failed attempt a case without any child.
+    if (retried && one.name.ends_with(" (2)")) roll.Retry(one.name.substr(0, one.name.rfind(' ')));
   }
+  if (retried) roll.Retry(roll.Names({}).tried.contains(*retried) ? *retried : "");
+  const auto flaky = std::ranges::find_if(results.cases, &JUnitCase::was_retried);
+  if (reason.empty() && flaky != results.cases.end() && !flaky->message.empty()) reason = " | " + flaky->message;
   roll.Close(totals);
   if (totals.has_failure) failed.Replace(results.cases);
+}
+
+// "1/2 Test #1: pays .............***Failed    0.01 sec". Its JUnit file has only the last attempt.
+void RunnerOutput::ReadRetryOfCTest(const std::string& line) {
+  const std::size_t name = line.find(": "), end = line.find(" .", name);
+  if (end != std::string::npos && sim::MatchesPattern("Test *#*: ", line) &&
+      (absl::StrContains(line, "***Failed") || absl::StrContains(line, "***Timeout") ||
+       absl::StrContains(line, "***Exception")))
+    roll.Retry(line.substr(0, end).substr(name + 2));
 }
 
 void RunnerOutput::Read(const std::string& printed, Components& components) {

@@ -17,6 +17,8 @@ namespace tools::programs {
 struct RunnerOutput {
   // `printed` is a line as the console keeps it.
   void Read(const std::string& printed, Components& components);
+  // For a command that lets CTest repeat failed tests.
+  void ReadRetryOfCTest(const std::string& line);
   // At the end of the command. A test may write such a file as data, so one that the command does not name counts only
   // if no known runner has spoken.
   void Read(const JUnitResults& results);

@@ -132,7 +132,10 @@ class PytestReader final : public RunnerReader {
     if (IsTotal(line)) {
       const TestRoll::Totals totals{HasAny(line, {" passed"}), HasAny(line, {" failed", " error"})};
       if (!totals.has_pass && !totals.has_failure) roll.ForgetTried();  // --setup-plan names each test, and runs none
+      if (HasAny(line, {" rerun", " retried"})) roll.Retry(rerun_);
       roll.Close(totals);
+    } else if (sim::MatchesPattern(" failed (* runs remaining out of *).", line)) {  // the plugin `flaky`
+      roll.Retry(roll.NameEndingIn("::" + line.substr(0, line.find(" failed ("))));
     } else if (is_in_list_) {
       ReadList(line, roll);
     }
@@ -167,11 +170,13 @@ class PytestReader final : public RunnerReader {
     std::string verdict = id.empty() ? line : BeginNext(id, line, last_, roll);
     if (is_of_worker && !id.empty()) verdict = line.substr(0, line.find(id));
     if (last_.empty() || verdict.starts_with("  ")) return;
+    if (HasAny(verdict, {"RERUN", "RETRY"}) && rerun_.empty()) rerun_ = last_;
     const bool is_skipped = HasAny(verdict, {"SKIPPED", "XFAIL", "XPASS"});
     if (is_skipped || HasAny(verdict, {"PASSED", "FAILED", "ERROR"})) roll.End(last_, is_skipped);
   }
 
   std::string last_;
+  std::string rerun_;         // a test may print that word itself, so it counts only if the total has a rerun
   bool is_in_list_ = false;   // after the heading, and before the summary that repeats names
   bool was_stopped_ = false;  // a test has called pytest.exit
 };

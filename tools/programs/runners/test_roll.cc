@@ -71,6 +71,11 @@ std::string TestRoll::Running() const {
   return test;
 }
 
+std::string TestRoll::NameEndingIn(const std::string& end) const {
+  const auto found = std::ranges::find_if(tried_, [&](const std::string& name) { return name.ends_with(end); });
+  return found == tried_.end() ? "" : *found;
+}
+
 sim::programs::TestNames TestRoll::Names(std::set<std::string> failed) const {
   constexpr std::size_t kMostSuspects = 100;
   sim::programs::TestNames names{tried_, skipped_};

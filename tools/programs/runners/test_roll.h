@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
@@ -30,12 +31,16 @@ class TestRoll {
   // These two are for the parallel tests of Go, and the subtests of unittest.
   void Continue(const std::string& name);
   void FailSubtest(const std::string& name);
+  // An attempt has failed, and the runner repeats the test. The name may be empty.
+  void Retry(const std::string& name) { retried_ = retried_.value_or("").empty() ? name : *retried_; }
   // The runner has named these tests without running them.
   void ForgetTried() { tried_.clear(); }
   void Close(Totals totals);
 
   // The test that has begun and not ended, without its subtests. Empty: there is none, or there are several.
   [[nodiscard]] std::string Running() const;
+  // Of the first test that was tried and ends so. Empty: there is none.
+  [[nodiscard]] std::string NameEndingIn(const std::string& end) const;
   [[nodiscard]] const std::vector<std::string>& unfinished() const { return unfinished_; }
   [[nodiscard]] sim::programs::TestNames Names(std::set<std::string> failed) const;
   [[nodiscard]] bool is_blank() const { return tried_.empty() && skipped_.empty() && !has_totals_; }
@@ -47,11 +52,13 @@ class TestRoll {
   // Parallel subtests of Go seem unfinished until all have ended, even those that were skipped.
   [[nodiscard]] bool MayHideSkips() const;
   [[nodiscard]] bool counts_a_failure() const { return counts_a_failure_; }
+  [[nodiscard]] const std::optional<std::string>& retried() const { return retried_; }  // the first
   [[nodiscard]] bool has_totals() const { return has_totals_; }
 
  private:
   std::set<std::string> tried_, skipped_, continued_, failed_subtests_;
   std::vector<std::string> unfinished_;  // in the order of their beginnings, without paused ones
+  std::optional<std::string> retried_;
   bool has_totals_ = false, counts_a_pass_ = false, counts_a_failure_ = false;
 };
 

@@ -57,7 +57,9 @@ bool IsReadable(const ProgramTrial& trial) { return StallsOf(trial).size() <= kR
 std::optional<ProgramTrial> Search::Reduce(const ProgramTrial& violated, std::uint64_t budget) {
   constexpr std::uint64_t kParts = 4, kFewestTrialsOfLengths = 4, kFewestTrialsOfMerge = 12;
   List list = StallsOf(violated);
-  if (list.empty() || list.size() == StallList::kMost) return std::nullopt;
+  if (list.size() == StallList::kMost ||
+      (list.empty() && !sim::programs::IsLoneTest(violated.experiment.scenario.plan)))
+    return std::nullopt;
   scenarios::SeedFile file = RecordOf(violated);
   drawn = std::max({drawn, file.stalls().drawn(), static_cast<std::uint32_t>(list.size())});
   TrialLimits own_limits = limits;
@@ -82,6 +84,12 @@ std::optional<ProgramTrial> Search::Reduce(const ProgramTrial& violated, std::ui
     List merged = Merged(list, {run, are_spent});
     allow(kFewestTrialsOfLengths);
     if (merged.size() < list.size()) list = Shorter(std::move(merged), {run, are_spent});
+  }
+  if (list.empty() && sim::programs::IsLoneTest(violated.experiment.scenario.plan)) {
+    // Perhaps it needs no setting of the scheduler at all.
+    const faultline::scenarios::Threads threads = file.scenario().cluster().threads();
+    file.mutable_scenario()->mutable_cluster()->clear_threads();
+    if (driver.stopped() || !run(list)) *file.mutable_scenario()->mutable_cluster()->mutable_threads() = threads;
   }
   own_limits.names_stalls = list.size() <= StallList::kMostTold;
   if (const std::optional<List> named = driver.stopped() ? std::nullopt : run(list))
