@@ -91,6 +91,16 @@ TEST_F(Services, B3IsJudgedAndAnUnknownFormatShowsNothing) {
   EXPECT_THAT(Run(2, "xray", "xray"), HasSubstr("x-amzn-trace-id"));
 }
 
+TEST_F(Services, AStaleContextBesideTheSendersOwnIsIgnored) {
+  EXPECT_THAT(Run(0, "b3 forwards", "b3"), ContainsRegex("shop +stock +[1-9][0-9] +[1-9][0-9]"));
+  Run(1, "b3 forwards", "b3 reads_no_context");
+  Run(1, "b3 forwards leaks", "b3");
+  Write("a.txtpb", "cluster { " + Service("shop", "proxy b3 forwards") +
+                       Service("proxy", "stock b3 forwards untraced") + Service("stock", "- b3") +
+                       "} run { duration: '3s' }" + load);
+  Exits(0, "run a.txtpb --allow-programs");
+}
+
 TEST_F(Services, ARouteMayEndLikeThatOfAnExport) {
   for (const std::string path : {"/api/v1/logs", "/api/v1/metrics", "/admin/v1/traces"}) {
     load = "workload { urls: 'http://shop:8080" + path + "?order={{marker}}' }";

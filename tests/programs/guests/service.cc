@@ -120,9 +120,11 @@ void Export() {
 
 // --- the service ---
 
+string forwarded;  // the fields of the current request that a proxy does not know
+
 void CallNext(const string& target, const Context& context) {
-  const string request =
-      "GET " + target + " HTTP/1.1\r\nHost: next\r\n" + (Has("sends_no_context") ? "" : context.Header()) + "\r\n";
+  const string request = "GET " + target + " HTTP/1.1\r\nHost: next\r\n" + forwarded +
+                         (Has("sends_no_context") ? "" : context.Header()) + "\r\n";
   if (Has("garbles")) Ask(arguments[0], "8080", "GET /other HTTP/1.1\r\nno field\r\n\r\n");
   if (arguments[0] != "-") Ask(arguments[0], "8080", Has("tls") ? "\x16\x03\x01\r\n\r\n" : request);
 }
@@ -133,6 +135,8 @@ bool Handle(const string& head) {
   const string target = WordAfter(head, " "), header = WordAfter(head, Has("b3")     ? "b3: "
                                                                        : Has("xray") ? "x-amzn-trace-id: 00-"
                                                                                      : "traceparent: 00-");
+  if (const string other = WordAfter(head, "traceparent: "); Has("forwards"))
+    forwarded = other.empty() ? "" : "traceparent: " + other + "\r\n";
   Context caller;
   if (!header.empty() && !Has("reads_no_context"))
     caller = {header.substr(0, 32), header.substr(33, 16), header.back() == '1'};

@@ -210,7 +210,7 @@ TEST(Recorder, NotesOnlyAnUnreadableConnectionThatBeganAsHttp) {
 TEST(Propagation, ReadsTheStandardFormats) {
   using Fields = decltype(http::Message::fields);
   const auto read = [](const Fields& fields) {
-    const auto context = tools::programs::wire::ContextOf({.fields = fields});
+    const auto context = tools::programs::wire::Propagation().ContextOf({.fields = fields}, 0, 1);
     return context ? tracing::FormatTraceparent(*context) : "none";
   };
   const std::string trace = "000000000000000a000000000000000b", span = "000000000000000c";

@@ -67,11 +67,24 @@ std::optional<TraceContext> OfW3c(const http::Message& request) {
 }  // namespace
 }  // namespace propagation
 
-std::optional<tracing::TraceContext> ContextOf(const http::Message& request) {
+std::optional<tracing::TraceContext> Propagation::ContextOf(const http::Message& request, std::uint32_t from,
+                                                            std::uint32_t to) {
+  using tracing::TraceContext;
+  std::vector<TraceContext> contexts;
   for (const auto read : {propagation::OfW3c, propagation::OfB3, propagation::OfB3Multi, propagation::OfJaeger}) {
-    if (const std::optional<tracing::TraceContext> context = read(request)) return context;
+    if (const std::optional<TraceContext> context = read(request)) contexts.push_back(*context);
   }
-  return std::nullopt;
+  if (contexts.empty()) return std::nullopt;
+  const auto key = [](std::uint32_t node, const TraceContext& one) {
+    return std::tuple(node, one.trace.high, one.trace.low, one.parent.value);
+  };
+  const TraceContext chosen = *std::ranges::min_element(contexts, {}, [&](const TraceContext& one) {
+    const auto known = received_.find(key(from, one));
+    return known == received_.end() ? Age::kWritten : known->second;
+  });
+  for (const TraceContext& one : contexts) received_[key(to, one)] = Age::kStale;
+  received_[key(to, chosen)] = Age::kForwarded;
+  return chosen;
 }
 
 std::string ForeignContextHeader(const http::Message& request) {

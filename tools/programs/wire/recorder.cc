@@ -11,7 +11,6 @@
 #include "tools/programs/console.h"
 #include "tools/programs/wire/otlp_grpc.h"
 #include "tools/programs/wire/otlp_http.h"
-#include "tools/programs/wire/propagation.h"
 
 namespace tools::programs::wire {
 namespace {
@@ -185,7 +184,7 @@ void Recorder::NoteCall(const http::Message& request, Exchange& exchange, Connec
                 .marker = MarkerOf(request),
                 .sender_waits = !connection.client_closed,
                 .receiver_works = !connection.has_server_closed};
-  if (const std::optional<tracing::TraceContext> context = ContextOf(request)) {
+  if (const std::optional<tracing::TraceContext> context = propagation_.ContextOf(request, call.from, call.to)) {
     call.trace = {context->trace.high, context->trace.low};
     call.parent = context->parent.value;
     call.is_sampled = (context->flags & tracing::kSampled) != 0;

@@ -19,6 +19,7 @@
 #include "sim/programs/wire_log.h"
 #include "tools/programs/wire/connection_reader.h"
 #include "tools/programs/wire/place.h"
+#include "tools/programs/wire/propagation.h"
 
 namespace tools::programs::wire {
 
@@ -85,6 +86,7 @@ class Recorder {
   sim::programs::WireLog log_;
   std::map<std::uint64_t, Connection> connections_;
   std::map<SpanKey, std::uint32_t> spans_;
+  Propagation propagation_;
   Sightings seen_;
   std::size_t buffered_ = 0;
 };
