@@ -14,6 +14,7 @@
 #include "scenarios/format/programs.h"
 #include "scenarios/swarm/swarm_fault_parts.h"
 #include "scenarios/swarm/swarm_stream.h"
+#include "sim/programs/facts.h"
 
 namespace scenarios {
 namespace {
@@ -47,6 +48,10 @@ struct ProgramChances {
   // These are drawn for a run with repeats.
   std::uint32_t laggard_in_repeats = 50;
   std::uint32_t nuisance_in_repeats = 30;
+  // This is drawn for a short run.
+  std::uint32_t crash_in_short_run = 50;
+  // This is drawn if the nodes may commit before their own sync.
+  std::uint32_t isolation_at_early_commit = 50;
   // This is drawn for a run with handovers.
   std::uint32_t nuisance_in_handovers = 30;
   // These are drawn for a run with faultline's backend or its object store.
@@ -139,6 +144,15 @@ constexpr std::array kRepeated{
     ProgramFault{"partition", 2, "", "leader", "direction", "both|both|in|out"},
 };
 constexpr ProgramFault kLaggard{"partition", 1, "", "follower|minority"};
+
+// A node misses some of the first entries, and then needs a snapshot or a new leader.
+constexpr std::array kEarlyAbsences{
+    ProgramFault{"partition", 4, "", "follower|follower|leader"},
+    ProgramFault{"pause", 1, "", "follower|leader"},
+};
+constexpr ProgramFault kCrashOfShortRun{"crash", 1, "", "follower|leader", "keeps", kAnyKeeps};
+constexpr ProgramFault kLastingCrash{"crash", 1, "", "any", "keeps", "all"};
+constexpr ProgramFault kIsolationOfTrigger{"partition", 1, "", "trigger"};
 
 constexpr std::array kBackendOutages{
     ProgramFault{"crash", 3, "", "backend"},
@@ -427,6 +441,46 @@ void DrawRepeats(core::Chooser& chooser, core::Duration storm, Scenario& scenari
     faults.AddRecurring(1, {&kLaggard, 1}, {storm / 12, storm / 5}, {storm / 8, storm / 3});
   if (draw.Chance(kProgramChances.nuisance_in_repeats))
     faults.AddRecurring(1, kNuisances, {storm / 10, storm / 3}, {storm / 8, storm / 2});
+}
+
+void DrawEarlyAbsences(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+  Stream draw(chooser, "absences");
+  ProgramStorm faults(chooser, storm, scenario);
+  if (faultline::scenarios::Fault* first = faults.Add(kEarlyAbsences, {storm / 4, storm * 3 / 4}))
+    first->set_at(core::FormatDuration(draw.Length(storm / 100, storm / 4)));
+  faults.AddSingles(draw(3), kEarlyAbsences, {storm / 10, storm / 2});
+  // A crash tests durability only after an acknowledged write.
+  if (!draw.Chance(kProgramChances.crash_in_short_run)) return;
+  if (faultline::scenarios::Fault* crash = faults.Add({&kCrashOfShortRun, 1}, {storm / 20, storm / 5}))
+    crash->set_at(core::FormatDuration(draw.Length(storm / 2, storm * 9 / 10)));
+}
+
+// The engine leaves a node that is down outside the core (sim/settle.h).
+void DrawLastingCrash(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
+  if (MembersOf(scenario.cluster()) < 3 || !AllowsFixedTimes(scenario) || !scenario.workload().maelstrom().empty())
+    return;
+  faultline::scenarios::Fault* const crash =
+      ProgramStorm(chooser, storm, scenario, "lasting crash").Add({&kLastingCrash, 1}, {storm, storm});
+  if (crash == nullptr) return;
+  crash->set_at(core::FormatDuration(Stream(chooser, "time of lasting crash").Length(storm / 2, storm * 19 / 20)));
+  crash->set_lasts(core::FormatDuration(storm));
+}
+
+// A node that is cut off can save only the entries that it has. That tells a commit before the node's own sync from one
+// beyond its log (tools/programs/facts/announcements.cc).
+void DrawIsolationAtEarlyCommit(core::Chooser& chooser, Scenario& scenario) {
+  const auto& cluster = scenario.cluster();
+  const bool may_commit_early =
+      AnnouncesFact(cluster, "commit") &&
+      std::ranges::none_of(cluster.programs(), [](const auto& one) { return one.facts().saves_before_commit(); });
+  Stream draw(chooser, "early commit");
+  if (!may_commit_early || MembersOf(cluster) < 3 || !draw.Chance(kProgramChances.isolation_at_early_commit)) return;
+  constexpr core::Duration kLength = sim::programs::kTimeToSave + 1s;
+  faultline::scenarios::Fault* const fault = ProgramStorm(chooser, kLength, scenario, "cut at early commit")
+                                                 .Add({&kIsolationOfTrigger, 1}, {kLength, kLength});
+  if (fault == nullptr) return;
+  fault->set_when("CommittedUnsaved");
+  fault->set_lasts(core::FormatDuration(kLength));
 }
 
 // A pace that is too slow only wastes cheap idle time. One that is too fast lets no leader finish its election.

@@ -27,6 +27,9 @@ void DrawHandovers(core::Chooser& chooser, core::Duration storm, Scenario& scena
 // Instead: one short fault that deposes the leader again and again.
 void DrawRepeats(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
+// Instead: a node or two are absent in the first moments of a short run.
+void DrawEarlyAbsences(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+
 // Instead, for programs that make their own spans.
 void DrawServiceFaults(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
@@ -38,5 +41,9 @@ void DrawFaultsOfFirstStart(core::Chooser& chooser, core::Duration storm, Scenar
 
 // Adds most of the `operations` that the programs declare. With `repeats`, those that stop no node are frequent.
 void DrawOperations(core::Chooser& chooser, core::Duration storm, bool repeats, Scenario& scenario);
+
+// These two add one fault to any pattern. The first leaves a member down at the end of the storm.
+void DrawLastingCrash(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
+void DrawIsolationAtEarlyCommit(core::Chooser& chooser, Scenario& scenario);
 
 }  // namespace scenarios

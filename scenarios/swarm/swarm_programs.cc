@@ -154,7 +154,34 @@ void DrawAwaitedInvariant(Stream draw, Scenario& scenario) {
     if (AnnouncesFact(scenario.cluster(), fact)) names.push_back(invariant);
   }
   if (names.empty() || !scenario.run().until().empty() || !scenario.expect().violates().empty()) return;
+  // A broken cluster may work far harder than a sound one. This many calls are about half of a usual run.
+  constexpr std::uint64_t kCallsAfterViolation = 25'000;
+  if (scenario.run().max_calls_after_violation() == 0 && !scenario.run().keep_going())
+    scenario.mutable_run()->set_max_calls_after_violation(kCallsAfterViolation);
+  if (std::ranges::any_of(scenario.cluster().programs(),
+                          [](const auto& one) { return one.facts().next_above_match(); }))
+    names.push_back("next-above-match");
   if (draw.Chance(60)) scenario.mutable_run()->set_until(draw.OneOf(names));
+}
+
+// A log's first entries are a special case for snapshots. The swarm cannot know which variable sets their interval, but
+// the least value of any number makes rare work frequent.
+void DrawEarlySnapshots(Stream draw, const Scenario& typed, Scenario& scenario) {
+  const auto number_in = [](const std::string& text) { return core::ParseCount(text).value_or(0); };
+  for (int place = 0; place < typed.cluster().programs_size(); ++place) {
+    const faultline::scenarios::Program& program = typed.cluster().programs(place);
+    for (int i = 0; i < program.variables_size(); ++i) {
+      const auto& variable = program.variables(i);
+      if (!variable.value().empty() || variable.values().empty() || IsSetByOperation(program, variable.key())) continue;
+      const std::string& least = *std::ranges::min_element(variable.values(), {}, number_in);
+      if (number_in(least) > 0)
+        scenario.mutable_cluster()->mutable_programs(place)->mutable_variables(i)->set_value(least);
+    }
+  }
+  faultline::scenarios::Workload& load = *scenario.mutable_workload();
+  if (load.clients() == 0) load.set_clients(draw.OneOf(std::array{1U, 2U, 3U}));
+  if (load.think().empty()) load.set_think(RangeText(1ms, 2 * draw.Length(30ms, 150ms) * load.clients()));
+  if (load.reads().empty()) load.set_reads("20%");
 }
 
 // With a light load, the moments of elections and recoveries are a larger share of a run's work.
@@ -187,12 +214,16 @@ struct Pattern {
 };
 
 // Also draws the part of the load that the pattern needs.
-Pattern DrawPattern(core::Chooser& chooser, Scenario& scenario) {
+Pattern DrawPattern(core::Chooser& chooser, const Scenario& typed, Scenario& scenario) {
   if (HasServices(scenario)) {
     if (!scenario.workload().urls().empty()) DrawLoadOfUrls(Stream(chooser, "load"), *scenario.mutable_workload());
     return {DrawServiceFaults, {10s, 16s}};
   }
   if (MembersOf(scenario.cluster()) >= 3 && scenario.workload().has_client() && AllowsFixedTimes(scenario)) {
+    if (AnnouncesFact(scenario.cluster(), "append") && Stream(chooser, "is short").Chance(20)) {
+      DrawEarlySnapshots(Stream(chooser, "load of a short run"), typed, scenario);
+      return {DrawEarlyAbsences, {3s, 5s}};
+    }
     if (AnnouncesFact(scenario.cluster(), "leader") && Stream(chooser, "has repeats").Chance(45)) {
       DrawLoadOfRepeats(Stream(chooser, "load of repeats"), *scenario.mutable_workload());
       return {DrawRepeats, {10s, 16s}};
@@ -230,6 +261,7 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
     scenario.clear_swarm();
     return scenario;
   }
+  const Scenario typed = scenario;
   DrawMembers(chooser, cluster);
   if (AnnouncesFact(cluster, "leader") && Stream(chooser, "has fast disks").Chance(55))
     DrawFastDisksAndSlowLinks(Stream(chooser, "fast disks"), cluster);
@@ -243,7 +275,7 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
   DrawKernel(Stream(chooser, "kernel"), *cluster.mutable_kernel());
   if (scenario.workload().has_test()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_test());
   if (scenario.workload().has_client()) DrawVariables(chooser, *scenario.mutable_workload()->mutable_client());
-  const Pattern pattern = DrawPattern(chooser, scenario);
+  const Pattern pattern = DrawPattern(chooser, typed, scenario);
   if (scenario.workload().has_client() || !scenario.workload().maelstrom().empty())
     DrawProgramLoad(Stream(chooser, "load"), *scenario.mutable_workload());
   const core::Duration storm = DrawStormLength(Stream(chooser, "storm"), pattern.storms, scenario);
@@ -256,6 +288,8 @@ Scenario DrawSwarmOfPrograms(Scenario scenario, std::uint64_t seed) {
     pattern.draw_faults(chooser, storm, scenario);
     DrawOperations(chooser, storm, pattern.draw_faults == DrawRepeats, scenario);
   }
+  if (scenario.run().core() == "quorum") DrawLastingCrash(chooser, storm, scenario);
+  DrawIsolationAtEarlyCommit(chooser, scenario);
   if (cluster.has_object_store() || (scenario.has_traces() && !HasServices(scenario) && !HasQueries(scenario)))
     DrawBackendOutages(chooser, storm, scenario);
   if (scenario.has_traces() || HasServices(scenario)) DrawSkew(Stream(chooser, "skew"), scenario);

@@ -75,6 +75,23 @@ TEST(SwarmOfPrograms, SomeRunsDeposeOneLeaderAfterAnother) {
   EXPECT_NEAR(runs, 26, 13);
 }
 
+TEST(SwarmOfPrograms, SomeRunsOfAReplicatedLogAreShortAndHaveEarlySnapshots) {
+  const auto short_runs = [](const std::string& fact) {
+    const std::vector<std::string> sets{"cluster.nodes=3", "etcd.facts.announces[0]=term",
+                                        "etcd.facts.announces[1]=" + fact};
+    const tools::Experiment swarm = tools::PrepareOn("", "etcd:random", sets, "").value();
+    int runs = 0;
+    for (std::uint64_t seed = 1; seed <= 200; ++seed) {
+      const scenarios::LoadedScenario one = tools::ForSeed(swarm, seed).value().scenario;
+      const auto variables = scenarios::VariablesOf(one.proto.cluster().programs(0));
+      const bool is_early = std::ranges::count(variables, core::Parameter{"snapshot_count", "3"}) > 0;
+      runs += one.plan.storm <= std::chrono::seconds(5) && is_early ? 1 : 0;
+    }
+    return runs;
+  };
+  EXPECT_GT(short_runs("append"), short_runs("leader") + 20);
+}
+
 TEST(SwarmOfPrograms, AThirdOfTheRunsOfAClusterHaveHandovers) {
   const auto count = [](const std::vector<std::string>& sets) {
     const tools::Experiment swarm = tools::PrepareOn("", "etcd:random", sets, "").value();
