@@ -1,6 +1,7 @@
 #include "scenarios/format/program_trust.h"
 
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <filesystem>
 #include <set>
@@ -56,11 +57,15 @@ void SetContents(Program::File& file, std::string_view contents) {
   file.clear_template_();
 }
 
-// A file in the folder `first` takes the place of the one with its name.
-void CopyBuiltInFiles(Program& program, const std::string& first = "") {
+// The prefixes of the files' forms in the releases, from the oldest to today's. A release that lacks a file has the
+// next one's.
+constexpr std::array kPrefixesOfReleases{"released/", "released/3a7a8fac_", "released/f09f4312_", ""};
+
+void CopyBuiltInFiles(Program& program, std::size_t release = kPrefixesOfReleases.size() - 1) {
   for (Program::File& file : *program.mutable_files()) {
-    std::optional<std::string_view> contents = BuiltInProgramFile(first + SourceOf(file));
-    if (!contents) contents = BuiltInProgramFile(SourceOf(file));
+    std::optional<std::string_view> contents;
+    for (std::size_t later = release; !contents && later < kPrefixesOfReleases.size(); ++later)
+      contents = BuiltInProgramFile(kPrefixesOfReleases.at(later) + SourceOf(file));
     if (contents && !IsAmbiguous(file)) SetContents(file, *contents);
   }
 }
@@ -69,6 +74,7 @@ void CopyBuiltInFiles(Program& program, const std::string& first = "") {
 std::string IdentityOf(Program program) {
   program.clear_nodes();
   program.clear_recovery_timeout();
+  program.clear_facts();
   for (Program::File& file : *program.mutable_files()) {
     file.clear_was_from();
     file.clear_was_template();
@@ -96,9 +102,9 @@ std::set<std::string> BuiltInIdentities() {
       ChooseVariant(i < 0 ? "" : written.variants(i).name(), scenario, where).IgnoreError();
       for (const ProgramBlock& block : BlocksOf(scenario)) {
         // Stored seed files contain the files of their time.
-        for (const char* first : {"", "released/", "released/3a7a8fac_"}) {
+        for (std::size_t release = 0; release < kPrefixesOfReleases.size(); ++release) {
           Program program = *block.program;
-          CopyBuiltInFiles(program, first);
+          CopyBuiltInFiles(program, release);
           identities.insert(IdentityOf(std::move(program)));
         }
       }
@@ -158,7 +164,12 @@ absl::Status CopyRealFile(Program::File& file, const Origin& origin, std::vector
     return absl::OkStatus();
   }
   std::error_code ignored;
-  const std::string advice = std::filesystem::exists(path, ignored) ? "; programs can read it below {{scenario}}"
+  const bool exists = std::filesystem::exists(std::filesystem::symlink_status(path, ignored));
+  if (!exists && NeedsNoCopy(file.from())) {
+    SetContents(file, *BuiltInProgramFile(source));
+    return absl::OkStatus();
+  }
+  const std::string advice = exists                       ? "; programs can read it below {{scenario}}"
                              : BuiltInProgramFile(source) ? "; `" + ProgramName() + " list " + source + "` prints it"
                                                           : "";
   return absl::InvalidArgumentError(std::string(contents.status().message()) + advice);

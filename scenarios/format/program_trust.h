@@ -27,6 +27,8 @@ bool ProgramsAreAllowed();
 std::vector<std::string> ProgramScenarios();
 // A file of scenarios/programs/, such as "etcd.txtpb".
 std::optional<std::string_view> BuiltInProgramFile(const std::string& name);
+// Whether a user's scenario may name that file without a copy in its folder.
+inline bool NeedsNoCopy(const std::string& name) { return name == "client.py" || name == "model_client.py"; }
 
 inline constexpr const char* kClientField = "workload.client";
 inline constexpr const char* kTestField = "workload.test";

@@ -1,9 +1,53 @@
-"""The loop of a client: an operation comes as a line of JSON, and its result goes back as one."""
-import json
-import socket
+"""The loop of a client: an operation comes as a line of JSON, and its result goes back as one.
+
+Each run starts all of its clients anew. The modules `json` and `socket` take three times as long to load as CPython
+itself, so this file uses their parts in C.
+"""
+import _json
+import _socket
+import io
 import sys
 
 NEVER_WRITTEN = 0
+
+
+class JsonSettings:
+    strict = True
+    object_hook = object_pairs_hook = None
+    parse_int = int
+    parse_float = parse_constant = float
+
+
+class Stream(io.RawIOBase):
+    """Like socket.SocketIO. Its calls return None if a socket without blocking is not ready."""
+
+    def __init__(self, socket: _socket.socket) -> None:
+        self.socket = socket
+
+    def readinto(self, buffer: memoryview) -> int | None:  # type: ignore[override]
+        try:
+            return self.socket.recv_into(buffer)
+        except BlockingIOError:
+            return None
+
+    def write(self, data: bytes) -> int | None:  # type: ignore[override]
+        try:
+            return self.socket.send(data)
+        except BlockingIOError:
+            return None
+
+    def readable(self) -> bool:
+        return True
+
+    def writable(self) -> bool:
+        return True
+
+
+class Socket(_socket.socket):
+    def makefile(self, mode: str = "r", encoding: str | None = None,
+                 newline: str | None = None) -> io.BufferedRWPair | io.TextIOWrapper:
+        file = io.BufferedRWPair(Stream(self), Stream(self))
+        return file if "b" in mode else io.TextIOWrapper(file, encoding, newline=newline)  # type: ignore[arg-type]
 
 
 class Session:
@@ -17,10 +61,10 @@ class Session:
     has_ended = False
 
     def __init__(self, address: str, timeout: float) -> None:
-        self.socket = socket.socket()
+        self.socket = Socket()
         self.socket.settimeout(timeout)
         self.socket.connect((address, self.port))
-        self.input = self.socket.makefile("rb")
+        self.input = io.BufferedReader(Stream(self.socket))
 
     def read(self, key: int) -> bytes | None:
         raise NotImplementedError
@@ -50,7 +94,7 @@ class HttpSession(Session):
         fields = {"Host": f"{self.socket.getpeername()[0]}:{self.port}", "Content-Length": len(body), **(headers or {})}
         head = "".join(f"{name}: {value}\r\n" for name, value in fields.items())
         self.socket.sendall(f"{method} {path} HTTP/1.1\r\n{head}\r\n".encode() + body)
-        response = http.HTTPResponse(self.socket, method=method)
+        response = http.HTTPResponse(self.socket, method=method)  # type: ignore[arg-type]
         try:
             response.begin()
             answer = response.read()
@@ -81,22 +125,24 @@ def serve(connect: type[Session]) -> None:
     session = None
     address = ""
     errors: tuple[type[Exception], ...] = (OSError, *connect.errors)
+    scan = _json.make_scanner(JsonSettings)  # type: ignore[arg-type]
     for line in sys.stdin:
-        operation = json.loads(line)
-        result = {"id": operation["id"], "type": "fail"}
+        operation, _ = scan(line, 0)
+        outcome, more = "fail", ""
         try:
             if session is None or session.has_ended or address != operation["address"]:
                 address = operation["address"]
                 session = connect(address, operation["timeout"])
-            if hasattr(session, "socket"):
+            if hasattr(session, "socket") and session.socket.gettimeout() != operation["timeout"]:
                 session.socket.settimeout(operation["timeout"])
             if operation["f"] == "read":
-                result["value"] = decode(session.read(operation["key"]), operation["size"])
+                value = decode(session.read(operation["key"]), operation["size"])
+                more = f', "value": {"null" if value is None else value}'
             else:
-                result["type"] = "info"  # from here on, the write may take effect whatever the answer is
+                outcome = "info"  # from here on, the write may take effect whatever the answer is
                 session.write(operation["key"], encode(operation["value"], operation["size"]))
-            result["type"] = "ok"
+            outcome = "ok"
         except errors as error:
-            result["error"] = str(error)
+            more = ', "error": ' + _json.encode_basestring_ascii(str(error))
             session = None
-        print(json.dumps(result), flush=True)
+        print(f'{{"id": {operation["id"]}, "type": "{outcome}"{more}}}', flush=True)

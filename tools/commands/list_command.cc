@@ -254,7 +254,8 @@ int ListVariant(const std::string& name) {
 void NoteFilesOf(const std::string& scenario) {
   for (const scenarios::EmbeddedFile& file : scenarios::EmbeddedFiles()) {
     const std::string name(file.path.substr(file.path.find('/') + 1));
-    if (scenarios::BuiltInProgramFile(name) && scenario.find(name + "\"") != std::string::npos)
+    if (scenarios::BuiltInProgramFile(name) && !scenarios::NeedsNoCopy(name) &&
+        scenario.find(name + "\"") != std::string::npos)
       PrintNote(absl::StrCat("a copy also needs: ", ProgramName(), " list ", name, " >", name));
   }
 }

@@ -33,7 +33,6 @@ expect() {
 
 set -f
 cp -R "$root/docs/examples/$example/." .
-cp "$root/scenarios/programs/client.py" .
 grep -v '^swarm' scenario.txtpb >fixed.txtpb
 echo 'run { duration: "8s" }' >>fixed.txtpb
 case $example in

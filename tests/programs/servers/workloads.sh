@@ -22,4 +22,7 @@ judges isolation violated postgres:read_committed
 holds_without_faults isolation etcd:transactions
 holds_without_faults lock-exclusion etcd:locks
 holds_without_faults stream-order etcd:watches
+for logger in capnslog zap; do
+  judges election-safety holds etcd:facts --allow-programs --set swarm= --set run.duration=3s --set "etcd.env[0]=ETCD_LOGGER=$logger"
+done
 holds_without_faults queue-delivery nats:queue
