@@ -2,7 +2,9 @@
 package main
 
 import (
+	"bufio"
 	"encoding/json"
+	"fmt"
 	"hash/crc32"
 	"io"
 	"os"
@@ -33,6 +35,7 @@ type watchedDisk struct {
 	*boltdb.BoltStore
 	order    sync.Mutex // two threads save terms, and their facts must come in the order of their writes
 	voteTerm uint64
+	covered  uint64 // the index of the latest snapshot
 }
 
 // watch announces what the disk holds. It must come before the library starts.
@@ -55,6 +58,7 @@ func watch(bolt *boltdb.BoltStore, snapshots raft.SnapshotStore) *watchedDisk {
 
 // The library keeps the entries after a snapshot, so they are announced with it.
 func (d *watchedDisk) announceSnapshot(meta *raft.SnapshotMeta) {
+	atomic.StoreUint64(&d.covered, meta.Index)
 	announce(fact{"fact": "snapshot", "index": meta.Index, "term": meta.Term})
 	d.announceEntries(meta.Index + 1)
 }
@@ -82,11 +86,11 @@ func (d *watchedDisk) StoreLogs(entries []*raft.Log) error {
 	return err
 }
 
-// A compaction deletes too, but it leaves the last entries.
+// A compaction deletes too, but only entries that a snapshot covers.
 func (d *watchedDisk) DeleteRange(from, to uint64) error {
 	last, _ := d.LastIndex()
 	err := d.BoltStore.DeleteRange(from, to)
-	if err == nil && to >= last {
+	if err == nil && to >= last && to > atomic.LoadUint64(&d.covered) {
 		announce(fact{"fact": "truncate", "from": from})
 	}
 	return err
@@ -123,18 +127,6 @@ func (d *watchedDisk) watchElections(node *raft.Raft) {
 	}))
 }
 
-// A snapshot that is opened carries its index and term to the state machine.
-type watchedSnapshots struct{ raft.SnapshotStore }
-type openSnapshot struct {
-	io.ReadCloser
-	meta *raft.SnapshotMeta
-}
-
-func (s watchedSnapshots) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, error) {
-	meta, reader, err := s.SnapshotStore.Open(id)
-	return meta, openSnapshot{reader, meta}, err
-}
-
 type watchedMachine struct {
 	raft.FSM
 	disk *watchedDisk
@@ -145,10 +137,38 @@ func (m watchedMachine) Apply(entry *raft.Log) interface{} {
 	return m.FSM.Apply(entry)
 }
 
+// The library does not tell Restore which snapshot it reads. So each one begins with its name: TERM-INDEX-TIME.
+type namedSnapshot struct {
+	raft.FSMSnapshot
+	disk *watchedDisk
+}
+
+func (s namedSnapshot) Persist(sink raft.SnapshotSink) error {
+	var term, index uint64
+	if _, err := fmt.Sscanf(sink.ID(), "%d-%d-", &term, &index); err != nil {
+		return err
+	}
+	atomic.StoreUint64(&s.disk.covered, index)
+	if _, err := fmt.Fprintln(sink, sink.ID()); err != nil {
+		return err
+	}
+	return s.FSMSnapshot.Persist(sink)
+}
+
+func (m watchedMachine) Snapshot() (raft.FSMSnapshot, error) {
+	snapshot, err := m.FSM.Snapshot()
+	return namedSnapshot{snapshot, m.disk}, err
+}
+
 func (m watchedMachine) Restore(reader io.ReadCloser) error {
-	err := m.FSM.Restore(reader)
+	var meta raft.SnapshotMeta
+	buffered := bufio.NewReader(reader)
+	_, err := fmt.Fscanf(buffered, "%d-%d-%d\n", &meta.Term, &meta.Index, new(int64))
 	if err == nil {
-		m.disk.announceSnapshot(reader.(openSnapshot).meta)
+		err = m.FSM.Restore(io.NopCloser(buffered))
+	}
+	if err == nil {
+		m.disk.announceSnapshot(&meta)
 	}
 	return err
 }

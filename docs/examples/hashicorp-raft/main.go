@@ -92,7 +92,7 @@ func start() *raft.Raft {
 		must(err)
 	}
 	disk := watch(bolt, snapshots)
-	node, err := raft.NewRaft(config, watchedMachine{&store{}, disk}, disk, disk, watchedSnapshots{snapshots}, transport)
+	node, err := raft.NewRaft(config, watchedMachine{&store{}, disk}, disk, disk, snapshots, transport)
 	must(err)
 	disk.watchElections(node)
 	return node

@@ -85,7 +85,9 @@ func (w *watcher) announceIncarnation() {
 	<-w.created
 	w.order.Lock()
 	defer w.order.Unlock()
-	if now := atomic.LoadUint32(private(w.list, "incarnation").(*uint32)); now != w.incarnation {
+	// The field is a uint32, and from 0.6.0 on an atomic.Uint32 with the same layout.
+	field := reflect.ValueOf(private(w.list, "incarnation")).UnsafePointer()
+	if now := atomic.LoadUint32((*uint32)(field)); now != w.incarnation {
 		w.incarnation = now
 		announce(fact{"fact": "incarnation", "incarnation": now})
 	}
