@@ -26,6 +26,7 @@
 #include "tools/explaining/explanation.h"
 #include "tools/findings/idle_settings.h"
 #include "tools/findings/input_changes.h"
+#include "tools/findings/known_failures.h"
 #include "tools/findings/packing.h"
 #include "tools/findings/program_changes.h"
 #include "tools/findings/replay.h"
@@ -48,6 +49,8 @@ std::chrono::milliseconds Since(Clock::time_point began) {
 }
 
 using Outcome = Replayed::Outcome;
+
+constexpr std::chrono::seconds kBetweenLinesOfProgress{10};
 
 bool IsSeedFileOrPack(const std::string& path) {
   return scenarios::HasEnding(path, ".seed") || scenarios::HasEnding(path, scenarios::kPackEnding);
@@ -101,7 +104,9 @@ bool NeedsWholeRun(const ReplayOptions& options) {
 class ReplaySession {
  public:
   explicit ReplaySession(const ReplayOptions& options)
-      : options_(options), style_(StyleOf(options.output.color)), progress_(options.output.progress) {}
+      : options_(options),
+        style_(StyleOf(options.output.color)),
+        progress_(options.output.progress, kBetweenLinesOfProgress) {}
 
   int Run(const std::vector<std::string>& files);
   ReplayResult RunInTest(const std::string& file);
@@ -200,8 +205,14 @@ void ReplaySession::ReplayOne(const std::string& file) {
   if (StopRequested()) return;
   if (!report.ok()) return Refuse(file, report.status());
   Replayed replayed = CompareWithRecording(*seed, *experiment, *std::move(report), &StopRequested());
-  const auto show = [&](std::uint64_t runs, std::uint64_t needed) {
-    progress_.Show("  " + seed->file + "  " + Grouped(runs) + " runs hold, " + Grouped(needed) + " are needed");
+  if (!replayed.IsViolatedAsRecorded() && !replayed.recorded.invariant.empty()) AddFailuresOfCorpus(file, seed->rate);
+  bool has_first_verdict = false;
+  const auto show = [&](const ReplayProgress& so_far) {
+    if (IsTimeForFirstVerdict(*seed, so_far) && !std::exchange(has_first_verdict, true) && options_.output.progress) {
+      progress_.Clear();
+      std::fputs(FirstVerdictText(*seed, so_far).c_str(), stderr);
+    }
+    progress_.Show("  " + seed->file + "  " + ProgressText(so_far));
   };
   const absl::Status tried = TryOtherSeeds(
       *experiment, *seed, {{options_.max_events, options_.jobs, &StopRequested()}, !options_.sets.empty(), show},

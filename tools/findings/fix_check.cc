@@ -16,6 +16,7 @@
 #include "tools/findings/nearby_seeds.h"
 #include "tools/findings/seed_batches.h"
 #include "tools/findings/stored_signature.h"
+#include "tools/findings/trial_end.h"
 #include "tools/programs/runners/awaited_tests.h"
 #include "tools/verdicts/verdict.h"
 
@@ -68,17 +69,22 @@ core::Duration DelayOf(std::uint64_t seed) {
   return std::chrono::milliseconds(5 << seed % kScales) * static_cast<int>(1 + seed / kScales % kSteps);
 }
 
+// A run that has ended early has served a client after healing, and all of its healed nodes have caught up.
+bool IsCutShort(const sim::Report& report) {
+  return !report.cut_short.empty() && !sim::programs::ReportOf(report).ended_early;
+}
+
 // Empty: the run has tested the invariant. A fix may remove its occasion, such as a wrong drop, but not the invariant.
 std::string WhyUntested(const sim::Plan& plan, const sim::Report& report, const std::string& monitor) {
   if (std::ranges::count(plan.without, monitor) > 0) return "expect.without turns off " + monitor;
   if (report.violation) return "a violation ended the run";
-  if (!report.cut_short.empty()) return report.cut_short;
+  if (IsCutShort(report)) return report.cut_short;
   for (const sim::Shortfall& shortfall : report.shortfalls) {
-    if (shortfall.monitor.empty() && !shortfall.untested) return shortfall.text;
+    if (shortfall.monitor.empty() && !shortfall.untested && report.cut_short.empty()) return shortfall.text;
   }
   for (const sim::Demand& demand : report.demands) {
     const bool is_of_kind = demand.kind == sim::Demand::Kind::kAnswer && demand.scope == sim::Demand::Scope::kSomeRun;
-    if (is_of_kind && demand.met == 0) return demand.obstacle;
+    if ((is_of_kind || demand.kind == sim::Demand::Kind::kFact) && demand.met == 0) return demand.obstacle;
   }
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
   if (own == report.monitors.end())
@@ -144,6 +150,7 @@ class Checker {
       : recorded_(RecordedFailureOf(seed.expected)),
         rate_(seed.rate),
         budget_(budget),
+        early_end_(EarlyEndFor(monitor_, seed.expected.event)),
         forms_{Judging(experiment, monitor_)} {
     for (const std::chrono::seconds more : kMoreStorm) forms_.push_back(Extended(forms_.front(), more));
   }
@@ -151,7 +158,8 @@ class Checker {
   [[nodiscard]] Trial Try(std::uint64_t seed) const {
     Trial trial;
     for (const Experiment& form : forms_) {
-      const absl::StatusOr<sim::Report> report = Run(form, PlainRequest(seed, budget_));
+      const absl::StatusOr<sim::Report> report =
+          Run(form, PlainRequest(seed, budget_, IsWhole(seed) ? std::nullopt : early_end_));
       const std::uint64_t before = trial.cost;
       trial = TrialOf(report);
       trial.cost += before;
@@ -161,7 +169,7 @@ class Checker {
       if (!is_extended && trial.violation && !trial.recurs &&
           invariants::HasTraits(trial.violation->failure.invariant, invariants::kOfHealedCore))
         continue;
-      if (!report.ok() || report->violation || !report->cut_short.empty() || trial.may_hide_violation) break;
+      if (!report.ok() || report->violation || IsCutShort(*report) || trial.may_hide_violation) break;
       if (MissesPromise(form.scenario.plan, *report, monitor_) && !RefusesUnderFault(form, *report, trial)) {
         trial.doubt = "no change was acknowledged before " + report->promises->fault;
         trial.misses_promise = true;
@@ -181,7 +189,7 @@ class Checker {
     constexpr std::uint64_t kDivisor = 4;
     std::uint64_t runs = 0, cost = 0;
     const auto run = [&](std::uint64_t other) {
-      return TrialOf(Run(Delayed(forms_.front(), DelayOf(other)), PlainRequest(other, budget_)));
+      return TrialOf(Run(Delayed(forms_.front(), DelayOf(other)), PlainRequest(other, budget_, early_end_)));
     };
     RunFollowingSeeds(seed, budget_, run, [&](Trial trial) {
       cost += trial.cost;
@@ -247,6 +255,7 @@ class Checker {
   const std::string& monitor_ = recorded_.invariant;
   const Rate& rate_;
   const RunBudget& budget_;
+  const std::optional<std::uint64_t> early_end_;
   std::vector<Experiment> forms_;  // as saved, and then ever more extended
 };
 
@@ -261,6 +270,10 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
   bool has_new_failure = false;
   std::uint64_t missed_promises = 0;
   programs::AwaitedTests awaited(seed.expected.tests);
+  // A released file has no `inputs`, and its program may state an assertion only when it fails.
+  const auto lacks_failed_check = [&] {
+    return (!has_made_failed_check || !awaited.First().empty()) && !seed.platform.inputs().empty();
+  };
   FixCheck check{.needed = RunsToRuleOut(ShareOf(seed.rate) / 2)};
   RunFollowingSeeds(
       seed.seed, budget, [&](std::uint64_t other) { return checker.Try(other); },
@@ -289,17 +302,18 @@ absl::StatusOr<FixCheck> CheckFix(const Experiment& experiment, const scenarios:
         const bool is_hopeless = check.seeds >= fix_check::kSeedsOfACountedRun * (check.held + 1);
         check.result = is_hopeless ? Result::kUntested : Result::kOutOfBudget;
         if (check.held >= check.needed) check.result = Result::kFixed;
-        progress(check);
+        FixCheck shown = check;
+        if (has_new_failure || lacks_failed_check()) shown.held = 0;
+        progress(shown);
         // Cheap runs go on, since a change of the code may have lowered the rate by more than half.
         if (check.result == Result::kOutOfBudget) return check.spent < budget.events;
         return check.spent < budget.events / (seed.search ? fix_check::kDivisorBeforeSearch : 1) &&
                AreFewNearbySeeds(experiment, check.seeds, check.spent);
       });
   check.misses_promises = check.result == Result::kUntested && 2 * missed_promises > check.seeds;
-  // A released file has no `inputs`, and its program may state an assertion only when it fails.
   const bool has_held = check.result == Result::kFixed || (check.result == Result::kOutOfBudget && check.held > 0);
   const std::string absent = awaited.First();
-  if (has_held && (!has_made_failed_check || !absent.empty()) && !seed.platform.inputs().empty()) {
+  if (has_held && lacks_failed_check()) {
     check.result = Result::kUntested;
     check.held = 0;
     check.doubt = absent.empty()

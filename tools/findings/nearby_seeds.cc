@@ -15,9 +15,11 @@ std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, s
 }
 
 std::optional<std::uint64_t> NearbyFailingSeed(const Experiment& experiment, std::uint64_t seed,
-                                               const Failure& recorded, const std::atomic<bool>* stop) {
+                                               const Failure& recorded, const std::atomic<bool>* stop,
+                                               const std::function<void(std::uint64_t)>& progress) {
   std::uint64_t events = 0;
   for (std::uint64_t i = 1; AreFewNearbySeeds(experiment, i - 1, events) && !(stop != nullptr && *stop); ++i) {
+    if (progress) progress(i - 1);
     const absl::StatusOr<sim::Report> report =
         Run(experiment,
             {.seed = seed + i, .stop = const_cast<std::atomic<bool>*>(stop), .extras = {.seeks_causes = false}});

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 
@@ -21,9 +22,10 @@ bool AreFewNearbySeeds(const Experiment& experiment, std::uint64_t runs, std::ui
 std::optional<std::uint64_t> NearbyViolatingSeed(const Experiment& experiment, std::uint64_t seed,
                                                  const std::string& monitor, std::atomic<bool>* stop);
 
-// Likewise for the recorded failure (IsRecorded).
+// Likewise for the recorded failure (IsRecorded). `progress` gets the number of runs so far.
 std::optional<std::uint64_t> NearbyFailingSeed(const Experiment& experiment, std::uint64_t seed,
-                                               const Failure& recorded, const std::atomic<bool>* stop);
+                                               const Failure& recorded, const std::atomic<bool>* stop,
+                                               const std::function<void(std::uint64_t)>& progress = {});
 
 // Released names.
 inline std::optional<std::uint64_t> SeedElsewhere(const Experiment& experiment, std::uint64_t seed,

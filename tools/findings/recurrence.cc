@@ -7,6 +7,7 @@
 #include "sim/node_crash.h"
 #include "sim/programs/report.h"
 #include "tools/findings/seed_batches.h"
+#include "tools/findings/trial_end.h"
 
 namespace tools {
 namespace {
@@ -63,13 +64,17 @@ bool IsAmongOthers(const Rate& rate, const Failure& failure) {
   return std::ranges::count(rate.others(), failure.Key()) > 0;
 }
 
-Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget) {
+Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget,
+                 std::optional<std::uint64_t> ends_early_from) {
   constexpr std::uint32_t kUsualRuns = 100, kMostRuns = 1'000, kEnoughViolated = 10;
   constexpr int kMostOthers = 16;
   Rate rate;
   std::uint64_t spent = 0, cost = kCostOfMachines;
   RunFollowingSeeds(
-      seed, budget, [&](std::uint64_t other) { return Run(experiment, PlainRequest(other, budget)); },
+      seed, budget,
+      [&](std::uint64_t other) {
+        return Run(experiment, PlainRequest(other, budget, IsWhole(other) ? std::nullopt : ends_early_from));
+      },
       [&](const absl::StatusOr<sim::Report>& report) {
         if (report.ok()) cost = CostOf(*report);  // an error costs as much as the run before it
         spent += cost;

@@ -7,6 +7,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <optional>
 
 #include "tools/experiments/experiment.h"
 #include "tools/findings/failure.h"
@@ -41,6 +42,7 @@ struct RunBudget {
 bool IsAmongOthers(const Rate& rate, const Failure& failure);
 
 // Runs the 100 seeds after `seed`, or up to 1,000 for a rare violation.
-Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget);
+Rate MeasureRate(const Experiment& experiment, std::uint64_t seed, const Failure& recorded, const RunBudget& budget,
+                 std::optional<std::uint64_t> ends_early_from = std::nullopt);
 
 }  // namespace tools

@@ -3,12 +3,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "invariants/traits.h"
 #include "protocols/core/check.h"
+#include "scenarios/format/programs.h"
 #include "scenarios/format/stored_search.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
 #include "tools/findings/seed_batches.h"
 #include "tools/findings/stored_signature.h"
+#include "tools/findings/trial_end.h"
 #include "tools/support/build_info.h"
 
 namespace tools {
@@ -57,8 +60,17 @@ std::uint64_t RunsToRepeat(std::uint64_t runs_of_search) {
 
 RepeatedSearches::Trial RepeatedSearches::TrialOf(const absl::StatusOr<sim::Report>& report) {
   if (!report.ok()) return {.cost = kEventsToBegin, .error = repeated_search::FirstLineOf(report.status())};
-  return {CostOf(*report), FailureOf(*report), report->violation ? "" : sim::programs::ReportOf(*report).unsupported,
-          report->outcome == sim::Outcome::kHolds && report->promises && report->promises->acknowledged > 0};
+  Trial trial{CostOf(*report), FailureOf(*report),
+              report->violation ? "" : sim::programs::ReportOf(*report).unsupported,
+              report->outcome == sim::Outcome::kHolds && report->promises && report->promises->acknowledged > 0};
+  if (!trial.failure || trial.failure->is_known_gap) return trial;
+  trial.ended_at_failure = report->events == report->violation->event;
+  for (const sim::MonitorReport& one : report->monitors) {
+    if (one.outcome == sim::Outcome::kViolated && one.name != trial.failure->invariant &&
+        invariants::HasTraits(one.name, invariants::kInCausalOrder))
+      trial.also_violated.push_back(one.name);
+  }
+  return trial;
 }
 
 std::uint64_t RepeatedSearches::runs_made() const {
@@ -79,23 +91,33 @@ absl::StatusOr<SearchCheck> RepeatedSearches::Check(const scenarios::LoadedSeed&
 
   const Failure recorded = RecordedFailureOf(seed.expected);
   const std::uint64_t first = seed.search->first_seed, found_at = first + seed.search->runs - 1;
-  std::map<std::uint64_t, Trial>& known = trials_[repeated_search::KeyOf(*search)];
+  std::map<Name, Trial>& known = trials_[repeated_search::KeyOf(*search)];
   // The seed that found the failure is the likeliest to find it again, so it trades places with the first one.
   // That run is made even if nothing is left of the budget.
   const auto run = [&](std::uint64_t place) {
     const std::uint64_t own = place == first ? found_at : place == found_at ? first : place;
-    const auto shared = known.find(own);
-    return std::pair(own, shared != known.end() ? shared->second : TrialOf(Run(*searched, PlainRequest(own, budget))));
+    const std::optional<std::uint64_t> end =
+        own == found_at || IsWhole(own) ? std::nullopt : EarlyEndFor(recorded.invariant, 0);
+    const Name name{own, end && scenarios::HasPrograms(search->scenario.proto)};
+    const auto shared = known.find(name);
+    return std::pair(name,
+                     shared != known.end() ? shared->second : TrialOf(Run(*searched, PlainRequest(own, budget, end))));
   };
   SearchCheck check{.result = Result::kOutOfBudget, .needed = RunsToRepeat(seed.search->runs)};
   std::uint64_t spent = 0;
-  RunFollowingSeeds(first - 1, budget, run, [&](const std::pair<std::uint64_t, Trial>& made) {
-    const auto& [own, trial] = *known.insert(made).first;
-    const bool is_back = IsFoundAgain(recorded, trial.failure);
+  RunFollowingSeeds(first - 1, budget, run, [&](const std::pair<Name, Trial>& made) {
+    const auto& [name, trial] = *known.insert(made).first;
+    // A half-hearted fix may let another rule fail first. In other runs, a later violation may only follow from another
+    // bug.
+    const bool is_hidden = (trial.ended_at_failure || name.first == found_at) &&
+                           std::ranges::count(trial.also_violated, recorded.invariant) > 0;
+    const bool is_back = is_hidden || IsFoundAgain(recorded, trial.failure);
     const bool is_other = !is_back && trial.failure && !trial.failure->is_known_gap;
     ++check.runs;
     spent += trial.cost;
-    if (is_back || (is_other && check.others == 0)) std::tie(check.seed, check.failure) = std::tie(own, trial.failure);
+    if (is_back || (is_other && check.others == 0))
+      std::tie(check.seed, check.failure) = std::tie(name.first, trial.failure);
+    if (is_hidden) check.failure = recorded;
     check.kept_promises += trial.keeps_promise ? 1 : 0;
     check.others += is_other ? 1 : 0;
     if (!trial.error.empty() && ++check.errors == 1) check.error = trial.error;

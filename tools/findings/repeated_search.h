@@ -10,6 +10,8 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <utility>
+#include <vector>
 
 #include "tools/findings/failure.h"
 #include "tools/findings/recurrence.h"
@@ -60,10 +62,13 @@ class RepeatedSearches {
     std::optional<Failure> failure{};
     std::string error{};
     bool keeps_promise = false;
+    std::vector<std::string> also_violated{};  // rules of facts, besides that of the failure
+    bool ended_at_failure = false;
   };
   static Trial TrialOf(const absl::StatusOr<sim::Report>& report);
 
-  std::map<std::string, std::map<std::uint64_t, Trial>> trials_;  // by search and seed
+  using Name = std::pair<std::uint64_t, bool>;           // the seed, and whether its run may end early
+  std::map<std::string, std::map<Name, Trial>> trials_;  // by search
 };
 
 }  // namespace tools

@@ -49,10 +49,13 @@ void TryWithoutAlarms(const scenarios::Expected& expected, Experiment& experimen
 }
 
 // In these cases, the file's own run keeps it from passing.
-bool RulesOutAFix(const sim::Report& report, const scenarios::Expected& expected) {
+bool RulesOutAFix(const sim::Report& report, const scenarios::LoadedSeed& seed) {
   // The very same run is only judged differently, so the nodes have not fixed anything.
-  const bool is_rejudged = report.outcome == sim::Outcome::kInconclusive && HasDigest(report, expected);
-  return is_rejudged || (report.violation && report.known_gap.empty()) || !report.cut_short.empty();
+  const bool is_rejudged = report.outcome == sim::Outcome::kInconclusive && HasDigest(report, seed.expected);
+  const std::optional<Failure> failure = FailureOf(report);
+  const bool is_new = failure && !failure->is_known_gap &&
+                      (!IsAmongOthers(seed.rate, *failure) || RefutesFix(RecordedFailureOf(seed.expected), failure));
+  return is_rejudged || is_new || !report.cut_short.empty();
 }
 
 // If the shrunk file tests nothing any more, its search must supply the evidence. Not every run of a swarm has a fault
@@ -84,14 +87,19 @@ Replayed CompareWithRecording(const scenarios::LoadedSeed& seed, Experiment& exp
 absl::Status TryOtherSeeds(const Experiment& experiment, const scenarios::LoadedSeed& seed, const OtherSeeds& how,
                            RepeatedSearches& searches, Replayed& replayed) {
   using replays::Outcome;
+  using Stage = ReplayProgress::Stage;
   if (replayed.recorded.invariant.empty() || replayed.IsViolatedAsRecorded()) return absl::OkStatus();
-  if (replays::RulesOutAFix(replayed.report, seed.expected)) {
-    replayed.nearby_seed = NearbyFailingSeed(experiment, seed.seed, replayed.recorded, how.budget.stop);
+  if (replays::RulesOutAFix(replayed.report, seed)) {
+    replayed.nearby_seed =
+        NearbyFailingSeed(experiment, seed.seed, replayed.recorded, how.budget.stop, [&](std::uint64_t runs) {
+          how.progress({Stage::kNearbySeeds, runs});
+        });
     if (replayed.nearby_seed) replayed.outcome = Outcome::kDiverged;
     return absl::OkStatus();
   }
-  absl::StatusOr<FixCheck> fix =
-      CheckFix(experiment, seed, how.budget, [&](const FixCheck& so_far) { how.progress(so_far.held, so_far.needed); });
+  absl::StatusOr<FixCheck> fix = CheckFix(experiment, seed, how.budget, [&](const FixCheck& so_far) {
+    how.progress({Stage::kOtherSeeds, so_far.held, so_far.needed});
+  });
   if (!fix.ok()) return fix.status();
   replayed.fix = *std::move(fix);
   replayed.has_unchanged_programs = !how.is_changed && ProgramsAreUnchanged(seed.platform, replayed.platform);
@@ -99,14 +107,21 @@ absl::Status TryOtherSeeds(const Experiment& experiment, const scenarios::Loaded
   if (holds || (replayed.fix->misses_promises && seed.search && !replayed.has_unchanged_programs)) {
     RunBudget rest = how.budget;
     rest.events -= std::min(rest.events, replayed.fix->spent);
-    absl::StatusOr<SearchCheck> search =
-        searches.Check(seed, rest, [&](const SearchCheck& so_far) { how.progress(so_far.runs, so_far.needed); });
+    absl::StatusOr<SearchCheck> search = searches.Check(seed, rest, [&](const SearchCheck& so_far) {
+      how.progress({Stage::kSearch, so_far.runs, so_far.needed});
+    });
     if (!search.ok()) return search.status();
     replayed.search = *std::move(search);
     holds = holds || replays::ReplacesRunsOfFile(*replayed.search);
   }
   replayed.outcome = replayed.IsFoundElsewhere() ? Outcome::kDiverged : holds ? Outcome::kFixed : Outcome::kUndecided;
   return absl::OkStatus();
+}
+
+bool IsTimeForFirstVerdict(const scenarios::LoadedSeed& seed, const ReplayProgress& so_far) {
+  constexpr std::uint64_t kDivisor = 6;
+  return seed.search && so_far.stage == ReplayProgress::Stage::kOtherSeeds &&
+         so_far.runs >= std::min(so_far.needed, so_far.needed / kDivisor + RunsToRepeat(seed.search->runs) / kDivisor);
 }
 
 int CodeOf(sim::Plan plan, const Replayed& replayed, ReplayExpect expect) {

@@ -43,16 +43,25 @@ struct Replayed {
 Replayed CompareWithRecording(const scenarios::LoadedSeed& seed, Experiment& experiment, sim::Report report,
                               std::atomic<bool>* stop);
 
+struct ReplayProgress {
+  enum class Stage : std::uint8_t { kNearbySeeds, kOtherSeeds, kSearch };
+  Stage stage{};
+  std::uint64_t runs = 0, needed = 0;  // with kOtherSeeds, only runs that hold count
+};
+
 struct OtherSeeds {
   RunBudget budget;
   bool is_changed = false;  // by --set
-  // Gets the runs so far, and the number that is needed.
-  std::function<void(std::uint64_t, std::uint64_t)> progress{};
+  std::function<void(const ReplayProgress&)> progress{};
 };
 
 // Looks for a recorded failure that the file's own seed no longer shows. An error: the programs are not deterministic.
 absl::Status TryOtherSeeds(const Experiment& experiment, const scenarios::LoadedSeed& seed, const OtherSeeds& how,
                            RepeatedSearches& searches, Replayed& replayed);
+
+// Whether enough other seeds have held for a first verdict on a fix: all that are needed, or a sixth of all the runs
+// that the check will make. A file without a search needs none.
+bool IsTimeForFirstVerdict(const scenarios::LoadedSeed& seed, const ReplayProgress& so_far);
 
 // The exit code of this one replay.
 int CodeOf(sim::Plan plan, const Replayed& replayed, ReplayExpect expect);

@@ -3,6 +3,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <optional>
 #include <utility>
 #include <vector>
 
@@ -25,10 +26,11 @@ void RunFollowingSeeds(std::uint64_t seed, const RunBudget& budget, Run run, Wan
 }
 
 // A run whose only results of interest are its verdict and its counts. It only reads the flag.
-inline RunRequest PlainRequest(std::uint64_t seed, const RunBudget& budget) {
+inline RunRequest PlainRequest(std::uint64_t seed, const RunBudget& budget,
+                               std::optional<std::uint64_t> ends_early_from = std::nullopt) {
   return {.seed = seed,
           .stop = const_cast<std::atomic<bool>*>(budget.stop),
-          .extras = {.confirms = false, .seeks_causes = false}};
+          .extras = {.confirms = false, .seeks_causes = false, .ends_early_from = ends_early_from}};
 }
 
 }  // namespace tools

@@ -3,8 +3,10 @@
 #include <algorithm>
 #include <string>
 
+#include "protocols/core/params.h"
 #include "tools/findings/recurrence.h"
 #include "tools/findings/stored_signature.h"
+#include "tools/findings/trial_end.h"
 #include "tools/shrinking/protocols/trials.h"
 
 namespace tools {
@@ -40,7 +42,9 @@ void AddRate(scenarios::SeedFile& recorded, const ShrinkOptions& options) {
   if (!experiment.ok() || budget.events < kLeastEvents) return;
   // The search chose this seed together with the following ones, so distant seeds give the unbiased rate.
   constexpr std::uint64_t kDistant = 1'000'000'000;
-  const Rate rate = MeasureRate(*experiment, seed + kDistant, RecordedFailureOf(recorded.expected()), budget);
+  const Rate rate = MeasureRate(
+      *experiment, seed + kDistant, RecordedFailureOf(recorded.expected()), budget,
+      EarlyEndFor(recorded.expected().monitor(), core::ParseCount(recorded.expected().event()).value_or(0)));
   if (rate.runs() >= kFewestRuns) *recorded.mutable_rate() = rate;
 }
 

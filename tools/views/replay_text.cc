@@ -157,6 +157,22 @@ std::string RemarkOnRelease(const scenarios::LoadedSeed& seed, const Replayed& r
   return "faultline " + seed.version + " recorded it, and CHANGELOG.md lists later corrections";
 }
 
+std::string ProgressText(const ReplayProgress& so_far) {
+  using Stage = ReplayProgress::Stage;
+  if (so_far.stage == Stage::kNearbySeeds)
+    return "its failure is gone from this run; " + Grouped(so_far.runs) + " other seeds lack it too";
+  if (so_far.stage == Stage::kOtherSeeds)
+    return Grouped(so_far.runs) + " runs hold, " + Grouped(so_far.needed) + " are needed";
+  return "repeating its search: " + Grouped(so_far.runs) + " of " + Count(so_far.needed, "run");
+}
+
+std::string FirstVerdictText(const scenarios::LoadedSeed& seed, const ReplayProgress& so_far) {
+  const std::uint64_t more = so_far.needed - std::min(so_far.needed, so_far.runs);
+  return absl::StrCat("so far: ", scenarios::Printable(seed.file), " seems fixed, since ", Grouped(so_far.runs),
+                      " other seeds hold; ", more > 0 ? Grouped(more) + " more and its" : "its", " search of ",
+                      Count(RunsToRepeat(seed.search->runs), "run"), more > 0 ? " follow\n" : " follows\n");
+}
+
 std::string ReplayLines(const Replayed& replayed, Clauses clauses) {
   for (std::string& clause : clauses) clause = scenarios::Printable(clause);
   if (replayed.outcome == Replayed::Outcome::kFixed) {

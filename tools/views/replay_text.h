@@ -21,6 +21,11 @@ Clauses ExplanationOf(const scenarios::LoadedSeed& seed, const Replayed& replaye
 // Empty: this release recorded the file.
 std::string RemarkOnRelease(const scenarios::LoadedSeed& seed, const Replayed& replayed);
 
+// "12 runs hold, 90 are needed"
+std::string ProgressText(const ReplayProgress& so_far);
+// A line for the user who waits; see IsTimeForFirstVerdict.
+std::string FirstVerdictText(const scenarios::LoadedSeed& seed, const ReplayProgress& so_far);
+
 // The first clause follows the file's name, and each other gets a line.
 std::string ReplayLines(const Replayed& replayed, Clauses clauses);
 std::string ReplayJson(const scenarios::LoadedSeed& seed, const Replayed& replayed, const std::string& explanation,

@@ -47,13 +47,14 @@ Style StyleOf(Color color) {
   return {::isatty(STDOUT_FILENO) == 1 && !SetAndNotEmpty("NO_COLOR") && !DumbTerminal()};
 }
 
-Progress::Progress(bool wanted) : wanted_(wanted), terminal_(::isatty(STDERR_FILENO) == 1 && !DumbTerminal()) {}
+Progress::Progress(bool wanted, std::chrono::seconds interval)
+    : wanted_(wanted), terminal_(::isatty(STDERR_FILENO) == 1 && !DumbTerminal()), interval_(interval) {}
 
 void Progress::Show(const std::string& line) {
   using namespace std::chrono_literals;
   if (!wanted_) return;
   const Clock::time_point now = Clock::now();
-  if (now - last_ < (terminal_ ? Clock::duration(100ms) : Clock::duration(30s))) return;
+  if (now - last_ < (terminal_ ? Clock::duration(100ms) : interval_)) return;
   last_ = now;
   shown_ = terminal_;
   // A line that wraps cannot be rewritten.

@@ -38,7 +38,8 @@ std::string Fitted(const std::string& line, std::size_t width);
 
 class Progress {
  public:
-  explicit Progress(bool wanted);
+  // Without a terminal, it prints a line at this interval.
+  explicit Progress(bool wanted, std::chrono::seconds interval = std::chrono::seconds(30));
   ~Progress() { Clear(); }
   Progress(const Progress&) = delete;
   Progress& operator=(const Progress&) = delete;
@@ -55,6 +56,7 @@ class Progress {
   bool terminal_;
   bool shown_ = false;
   Clock::time_point last_ = Clock::now();
+  Clock::duration interval_;
 };
 
 }  // namespace tools

@@ -9,6 +9,8 @@
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
+#include "tools/experiments/casting.h"
+#include "tools/findings/trial_end.h"
 
 namespace fixes_test {
 namespace {
@@ -89,6 +91,35 @@ TEST_F(FixOfPrograms, TheSearchDecidesIfTheFixedServerPromisesNothingBeforeTheFa
   Replay(2, "a");  // its budget ends the search
   Build("a", "no_file_sync");
   EXPECT_THAT(Exits(1, replay), HasSubstr("DIVERGED"));
+}
+
+TEST_F(FixOfPrograms, AFirstVerdictComesBeforeTheSearchAndNeverForABugThatIsStillThere) {
+  Record();
+  const std::string replay = "replay --allow-programs --expect holds --max-events 500000 a/tests/seeds";
+  Build("a", "correct");
+  EXPECT_THAT(Exits(0, replay), AllOf(ContainsRegex("so far: .*x.seed seems fixed"), HasSubstr("FIXED")));
+  EXPECT_THAT(Exits(0, replay + " --quiet"), testing::Not(HasSubstr("so far")));
+  Build("a", bug, "echo starting");
+  EXPECT_THAT(Exits(1, replay), testing::Not(HasSubstr("so far")));
+}
+
+TEST_F(FixOfPrograms, ATrialOfARuleOfFactsEndsOnceTheHealedNodesHaveServed) {
+  Build("a", "correct", R"(echo '{"fact":"term","term":1}' >>$ANTITHESIS_SDK_LOCAL_OUTPUT)");
+  const std::string program = R"(command: "./server '$GUESTS/register_store'" facts { announces: "term" })";
+  const std::string scenario =
+      absl::StrReplaceAll(kScenario, {{"$PROGRAM", program}, {"$FAULT", R"(kind: "pause" at: "0.1s" lasts: "0.1s")"}});
+  Write("a/sim/s.txtpb", absl::StrReplaceAll(scenario, {{"$GUESTS", GUESTS}}));
+  scenarios::AllowPrograms(true);
+  const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
+  const tools::Experiment experiment = tools::PrepareOn("", Path("a/sim/s.txtpb"), {}, "").value();
+  const auto events = [&](const std::string& invariant, std::uint64_t event) {
+    return tools::Run(experiment, {.seed = 1, .extras = {.ends_early_from = tools::EarlyEndFor(invariant, event)}})
+        .value()
+        .events;
+  };
+  const std::uint64_t whole = events("durability", 0);
+  EXPECT_LT(events("epoch-monotone", 0), whole);
+  EXPECT_EQ(events("epoch-monotone", whole), whole) << "the known violation came that late";
 }
 
 TEST_F(FixOfPrograms, ASecondCheckoutNeverRunsTheFirstOnesProgram) {

@@ -68,6 +68,12 @@ TEST_F(SearchOfFix, AnotherBugKeepsNoFileRed) {
   EXPECT_THAT(Replay(0), AllOf(HasSubstr("FIXED"), HasSubstr("another failure, first acknowledged-is-durable")));
 }
 
+TEST_F(SearchOfFix, AnotherRuleThatFailsFirstDoesNotHideTheRecordedOne) {
+  WriteNarrowFile("x.seed", "committed-by-majority");
+  EXPECT_THAT(Replay(1), HasSubstr("DIVERGED"));
+  Replay(0, kRightFix);
+}
+
 TEST_F(SearchOfFix, EveryWriterKeepsTheSearchAndItsRuns) {
   Write("s.txtpb", kCrashes);
   Exits(1, "fuzz s.txtpb --explore --seed 7 --shrink-events 100000");

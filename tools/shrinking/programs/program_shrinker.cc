@@ -11,6 +11,7 @@
 #include "sim/programs/plan.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/findings/stored_signature.h"
+#include "tools/findings/trial_end.h"
 #include "tools/shrinking/driver.h"
 #include "tools/shrinking/programs/likely_scripts.h"
 #include "tools/shrinking/programs/pieces.h"
@@ -219,6 +220,7 @@ class ProgramSearch {
     CHECK(trial.script && trial.report.violation);
     ready_ = std::min(ready_, trial.script->ready);
     outcome_.monitor = trial.report.violation->monitor;
+    limits_.ends_early_from = EarlyEndFor(outcome_.monitor, 0);
     outcome_.last = VersionOf(FileOf(*trial.script), trial);
     adopted_.push_back(std::move(trial));
   }

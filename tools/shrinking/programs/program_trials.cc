@@ -30,6 +30,7 @@ absl::Status RunTrial(const scenarios::SeedFile& file, const TrialLimits& limits
   if (file.scenario().workload().has_client() || !plan.workload.model.empty()) request.history = &recorded;
   request.record = limits.names_stalls;
   request.extras.confirms = limits.confirms;
+  request.extras.ends_early_from = limits.ends_early_from;
   absl::StatusOr<sim::Report> report = Run(trial.experiment, request);
   if (!report.ok()) return report.status();
   trial.report = *std::move(report);

@@ -29,6 +29,7 @@ struct TrialLimits {
   std::uint64_t calls = UINT64_MAX;
   const std::atomic<bool>* stop = nullptr;
   bool names_stalls = false;
+  std::optional<std::uint64_t> ends_early_from{};  // see tools/findings/trial_end.h
 };
 
 ProgramTrial TryPrograms(const scenarios::SeedFile& file, const TrialLimits& limits);

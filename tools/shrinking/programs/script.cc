@@ -8,6 +8,7 @@
 #include <string_view>
 #include <utility>
 
+#include "invariants/traits.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/pattern.h"
 #include "sim/programs/plan.h"
@@ -52,6 +53,10 @@ scenarios::SeedFile FrameOf(scenarios::SeedFile file, const sim::Plan& plan, con
   if (plan.workload.clients > 0) scenario.mutable_workload()->set_clients(plan.workload.clients);
   scenario.mutable_run()->clear_warm_up();
   scenario.mutable_run()->clear_quiet();
+  // A trial ends at this violation, and needs to pass no other unless this run has.
+  const std::string& violated = report.violation->monitor;
+  if (invariants::HasTraits(violated, invariants::kBackstop)) scenario.mutable_run()->set_until(violated);
+  if (scenario.run().until() != violated) scenario.mutable_run()->clear_until();
   const bool may_pass_a_gap = !scenario.expect().known_gaps().empty() && report.known_gap.empty();
   if (!may_pass_a_gap) scenario.mutable_run()->clear_keep_going();
   return file;
