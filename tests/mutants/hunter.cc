@@ -14,10 +14,12 @@
 //   hunt base=1 killed_by=election-safety scenario=swarm runs=14 seed=14 cpu_ms=310 what=n1 and n2 …
 //   cause base=1 found=yes faults=9>2 requests=214>1 nodes=7>3 clients=9>1 settings=31>4 events=18226>143 again=12 …
 //   proof base=1 lines=14 untold=entry 7
+//   format base=1 agrees=yes what=as a protocol log-matching, as a program log-matching
 //   story name=figure_8 outcome=fails what=line 12: …
 //
 // `again` is the number of 64 unrelated seeds with which the shrunk run violates the same invariant. `proof` describes
 // the story of the finding, after any shrinking. It has the number of lines, and the verdict's names that they lack.
+// `format` is for Raft and SWIM. It says whether the killing run has the same verdict if its facts come as a program's.
 #include "tests/mutants/hunter.h"
 
 #include <sys/resource.h>
@@ -41,6 +43,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/in_child.h"
+#include "tests/harness/through_format.h"
 #include "tools/binding/catalog.h"
 #include "tools/experiments/experiment.h"
 #include "tools/explaining/explanation.h"
@@ -193,6 +196,20 @@ void PrintProof(std::uint64_t base, const Told& told) {
               static_cast<unsigned long long>(told.lines), told.killer[0] != '\0' ? "the whole story" : told.untold);
 }
 
+void PrintFormat(const tools::Experiment& experiment, std::uint64_t base, std::uint64_t seed) {
+  if (hunter::Protocol() != "raft" && hunter::Protocol() != "swim") return;
+  const Told told = WhatIsToldBy([&](Told& notes) {
+    const std::optional<harness::TwoVerdicts> verdicts = harness::RunThroughFormat(experiment, seed);
+    if (!verdicts) return;
+    if (!verdicts->agree()) Tell(notes.killer, "another verdict");
+    Tell(notes.what, "as a protocol " + verdicts->as_protocol + ", as a program " +
+                         absl::StrJoin(verdicts->as_program, " ") + ": " + verdicts->explanation);
+  });
+  if (told.killer[0] == '\0' && told.what[0] == '\0') return;
+  std::printf("format base=%llu agrees=%s what=%s\n", static_cast<unsigned long long>(base),
+              told.killer[0] == '\0' ? "yes" : "no", told.what);
+}
+
 void ShrinkCause(const tools::Experiment& experiment, std::uint64_t base, std::uint64_t seed, const Orders& orders);
 
 void Hunt(const std::vector<tools::Experiment>& experiments, std::uint64_t base, const Orders& orders) {
@@ -208,6 +225,7 @@ void Hunt(const std::vector<tools::Experiment>& experiments, std::uint64_t base,
   const bool by_monitor = !survived && killer != "CHECK" && killer != "crash" && killer != "endless-run";
   if (!by_monitor) return;
   const tools::Experiment& experiment = experiments[last % experiments.size()];
+  if (orders.until.empty()) PrintFormat(experiment, base, base + last);  // only first verdicts are comparable
   if (orders.shrink_events > 0) return ShrinkCause(experiment, base, base + last, orders);
   PrintProof(base, WhatIsToldBy([&](Told& notes) { CheckProof(experiment, base + last, notes); }));
 }

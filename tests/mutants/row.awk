@@ -43,6 +43,7 @@ $1 == "hunt" {
   }
 }
 $1 == "proof" && $4 != "untold=" { untold = substr($0, index($0, "untold=") + length("untold=")) }
+$1 == "format" && $3 == "agrees=no" { misjudged = substr($0, index($0, "what=") + length("what=")) }
 $1 == "story" { count(value(3) == "fails" ? "fail" : "pass", value(2)) }
 
 function remark() {
@@ -55,6 +56,7 @@ function remark() {
   if (told != "" && !length_of["fail"]) return "WORK TO DO: no conversation detects the bug either"
   if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: add a harder scenario, a stricter invariant, or `Harmless:` with a reason"
   if (untold != "") return "WORK TO DO: the story lacks " untold ", although the verdict names that"
+  if (misjudged != "") return "WORK TO DO: the format of programs gives another verdict: " misjudged
   rank = killed || told != "" ? 2 : 1
   if (control) return "no bug is planted: " length_of["pass"] " stories pass"
   if (harmless != "") return harmless
