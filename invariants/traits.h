@@ -40,6 +40,8 @@ inline constexpr Traits kOfSequentialHistory = 1U << 12;
 inline constexpr Traits kOfCompareAndSet = 1U << 13;  // the registers have that operation too
 // A correct tail sampler violates it after a crash or a late span, unless its policies read only the trace's id.
 inline constexpr Traits kOfLastingDecisions = 1U << 14;
+// It reports a violation only at the end of a run, so a trial that looks for one must not end early.
+inline constexpr Traits kReportsAtEnd = 1U << 15;
 
 // A later violation replaces the reported one only if its rank is higher.
 struct RankOfViolation {

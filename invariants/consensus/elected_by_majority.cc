@@ -16,7 +16,7 @@ namespace invariants::elected_by_majority {
 namespace {
 
 struct ElectedByMajority {
-  static constexpr Traits kTraits = kInCausalOrder;
+  static constexpr Traits kTraits = kInCausalOrder | kReportsAtEnd;
   struct Vote {
     core::NodeId voter{};
     // Empty: the voter restarted in this epoch. Its disk may have kept a vote that it had not announced yet.

@@ -34,7 +34,6 @@ MAY_NAME_INVARIANTS = {
     "tools/experiments/risky_settings.cc": "a setting names the invariants that it can break",
     "tools/experiments/validation.cc": "a scenario that names span-delivery must set max_dropped",
     "tools/findings/stored_signature.cc": "stored crashes and assertions have signatures of their own",
-    "tools/findings/trial_end.cc": "one rule of facts reports only at the end of a run",
     "tools/programs/collectors/pipeline.cc": "a known gap in span-integrity must not end the run",
     "tools/programs/facts/fact_rules.cc": "one invariant checks a fixed membership, and a silent adapter breaks some",
     "tools/views/report_text.cc": "lost spans are shown beside completeness, even if that holds",

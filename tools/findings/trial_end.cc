@@ -4,9 +4,10 @@
 
 namespace tools {
 
-// The known violation may itself have come late. The rule on votes reports only at the end of a run.
+// The known violation may itself have come late.
 std::optional<std::uint64_t> EarlyEndFor(const std::string& invariant, std::uint64_t event) {
-  if (!invariants::HasTraits(invariant, invariants::kInCausalOrder) || invariant == "elected-by-majority")
+  if (!invariants::HasTraits(invariant, invariants::kInCausalOrder) ||
+      invariants::HasTraits(invariant, invariants::kReportsAtEnd))
     return std::nullopt;
   return event + event / 2;
 }

@@ -120,6 +120,7 @@ TEST_F(FixOfPrograms, ATrialOfARuleOfFactsEndsOnceTheHealedNodesHaveServed) {
   const std::uint64_t whole = events("durability", 0);
   EXPECT_LT(events("epoch-monotone", 0), whole);
   EXPECT_EQ(events("epoch-monotone", whole), whole) << "the known violation came that late";
+  EXPECT_EQ(events("elected-by-majority", 0), whole) << "it reports only at the end";
 }
 
 TEST_F(FixOfPrograms, ASecondCheckoutNeverRunsTheFirstOnesProgram) {
