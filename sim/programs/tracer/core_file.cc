@@ -68,7 +68,7 @@ bool TracedThread::WriteCore(const std::string& path, const std::map<int, const 
     std::memcpy(status.pr_reg, &static_cast<const TracedThread*>(cpu)->registers_, sizeof status.pr_reg);
     notes.insert(cpu == this ? 0 : notes.size(), CoreNote(NT_PRSTATUS, RawBytes(status)));
   }
-  std::ifstream vector(absl::StrCat("/proc/", id_, "/auxv"));
+  std::ifstream vector(absl::StrCat("/proc/", real_->identity().thread, "/auxv"));
   std::vector<Mapping> mappings = Mappings();
   const std::string real_vector(std::istreambuf_iterator<char>(vector), {});
   notes +=

@@ -31,16 +31,14 @@ void TracedThread::PatchSites(int backing, Address address, const Arguments& arg
 // A loop that counts its turns has no cycle (spins.cc), but usually has this instruction.
 bool TracedThread::EmulatePause() {
   constexpr int kPatchedPause = 0x9000 | kHalt;
-  if (!process_->has_fixed_processor ||
-      (ptrace(PTRACE_PEEKTEXT, id_, registers_.rip, nullptr) & 0xFFFF) != kPatchedPause)
-    return false;
+  if (!process_->has_fixed_processor || (Code() & 0xFFFF) != kPatchedPause) return false;
   registers_.rip += 2;
   return true;
 }
 
 bool TracedThread::EmulateQuery() {
   constexpr int kCpuid = 0xA20F, kPatchedCpuid = 0xA200 | kHalt, kPatchedXgetbv = 0xD00100 | kHalt;
-  const auto code = ptrace(PTRACE_PEEKTEXT, id_, registers_.rip, nullptr);
+  const std::uint64_t code = Code();
   if ((code & 0xFFFFFF) == kPatchedXgetbv) {
     registers_.rax = kFixedStateComponents;
     registers_.rdx = 0;

@@ -2,9 +2,7 @@
 // arch/x86/include/uapi/asm/sigcontext.h).
 //
 // The tracer builds it, so the real kernel knows no handler and no mask, and has no say in the delivery.
-#include <elf.h>
 #include <sys/ucontext.h>
-#include <sys/uio.h>
 
 #include <bit>
 #include <cstddef>
@@ -29,34 +27,20 @@ struct SignalFrame {
   siginfo_t info;
 };
 
-using Registers = user_regs_struct;
-// In the order of mcontext_t::gregs.
-constexpr std::array kSavedRegisters{
-    &Registers::r8,  &Registers::r9,  &Registers::r10, &Registers::r11, &Registers::r12, &Registers::r13,
-    &Registers::r14, &Registers::r15, &Registers::rdi, &Registers::rsi, &Registers::rbp, &Registers::rbx,
-    &Registers::rdx, &Registers::rax, &Registers::rcx, &Registers::rsp, &Registers::rip, &Registers::eflags};
-
 constexpr std::uint64_t kRedZone = 128;
 constexpr std::uint64_t kDirectionFlag = 0x400;
 
-// The floating-point and vector registers, in the layout of XSAVE.
-struct VectorState {
-  // The part before AMX, which no program is granted. The rest would overflow a small alternate stack.
-  static constexpr std::size_t kMostSaved = 2696;
-  [[nodiscard]] std::size_t saved() const { return std::min(place.iov_len, kMostSaved); }
-
-  std::array<char, std::size_t{16} << 10> bytes{};
-  iovec place{bytes.data(), bytes.size()};
-};
+// Of the vector registers: the part before AMX, which no program is granted. The rest would overflow a small alternate
+// stack.
+constexpr std::size_t kMostSavedBytes = 2696;
 
 }  // namespace
 
 void TracedThread::EnterHandler(const HandlerEntry& entry) {
-  VectorState vectors;
-  Trace(PTRACE_GETREGSET, NT_X86_XSTATE, &vectors.place);
-  const std::size_t size = process_->has_fixed_processor ? VectorState::kMostSaved : vectors.saved();
-  const Address vectors_at = (entry.stack_top.value_or(registers_.rsp - kRedZone) - size) / 64 * 64;
-  Write(vectors_at, {vectors.bytes.data(), size});
+  std::string vectors = real_->Vectors();
+  vectors.resize(process_->has_fixed_processor ? kMostSavedBytes : std::min(vectors.size(), kMostSavedBytes));
+  const Address vectors_at = (entry.stack_top.value_or(registers_.rsp - kRedZone) - vectors.size()) / 64 * 64;
+  Write(vectors_at, vectors);
 
   SignalFrame frame{};
   frame.restorer = entry.restorer;
@@ -82,10 +66,9 @@ void TracedThread::EnterHandler(const HandlerEntry& entry) {
 SignalContext TracedThread::LeaveHandler() {
   const auto context = Get<KernelContext>(registers_.rsp);
   if (context.machine.fpregs != nullptr) {
-    VectorState vectors;
-    Trace(PTRACE_GETREGSET, NT_X86_XSTATE, &vectors.place);
-    Read(std::bit_cast<Address>(context.machine.fpregs), {vectors.bytes.data(), vectors.saved()});
-    if (ptrace(PTRACE_SETREGSET, id_, NT_X86_XSTATE, &vectors.place) != 0) throw Errno{EFAULT};
+    std::string vectors = real_->Vectors();
+    Read(std::bit_cast<Address>(context.machine.fpregs), {vectors.data(), std::min(vectors.size(), kMostSavedBytes)});
+    if (!real_->SetVectors(vectors)) throw Errno{EFAULT};
   }
   for (std::size_t i = 0; i < kSavedRegisters.size(); ++i)
     registers_.*kSavedRegisters[i] = static_cast<std::uint64_t>(context.machine.gregs[i]);

@@ -4,9 +4,6 @@
 // registers recur, and all memory that the steps have used is as it was, the thread would repeat these states forever.
 // It then goes on to the least of them, which does not depend on where it was stopped. Otherwise the steps are
 // instructions that it would have executed anyway. So real time never changes the course of a run.
-#include <elf.h>
-#include <sys/uio.h>
-
 #include <algorithm>
 #include <bit>
 
@@ -47,17 +44,9 @@ std::string BlockAt(Memory& memory, Address address) try {
 
 }  // namespace
 
-std::string TracedThread::VectorRegisters() const {
-  constexpr std::size_t kUpToAvx512 = 2688;
-  std::string bytes(kUpToAvx512, '\0');
-  iovec place{bytes.data(), bytes.size()};
-  Trace(PTRACE_GETREGSET, NT_X86_XSTATE, &place);
-  return bytes;
-}
-
 bool TracedThread::StopsInCycle(std::size_t most_steps) {
   Decoder decoder;
-  const std::string vectors = VectorRegisters();
+  const std::string vectors = real_->Vectors();
   std::vector<RegisterWords> cycle;
   memory_of_spin_.clear();
   do {
@@ -73,7 +62,7 @@ bool TracedThread::StopsInCycle(std::size_t most_steps) {
     }
     if (!Step()) return false;
   } while (WordsOf(registers_) != cycle.front());
-  if (!StillSpins() || VectorRegisters() != vectors) return false;
+  if (!StillSpins() || real_->Vectors() != vectors) return false;
 
   const std::size_t least = PlaceOfLeast(cycle);
   for (std::size_t i = 0; i < least; ++i) Step();

@@ -1,27 +1,22 @@
-// TracedThread: a real thread under ptrace. It is stopped whenever none of these functions runs.
+// TracedThread: a thread of a program, with the processor and the layout that are alike on every machine.
 #pragma once
 
-#include <sys/ptrace.h>
-#include <sys/types.h>
 #include <sys/user.h>
 
+#include <bit>
 #include <memory>
 
 #include "sim/programs/kernel/cpu.h"
 #include "sim/programs/tracer/breakpoints.h"
+#include "sim/programs/tracer/real_thread.h"
 #include "sim/programs/tracer/sites.h"
 #include "sim/programs/tracer/tracer.h"
 
 namespace sim::programs {
 
-// The instructions `syscall; int3`, with which the tracer makes a call in a thread's name.
-inline constexpr std::uint64_t kGadget = 0xCC050F;
-inline constexpr std::uint64_t kGadgetOffset = kVdsoBytes - sizeof kGadget;  // in the vDSO
-
-// The part of a process that a child copies.
-struct TracedMemory {
+// The state that the threads of a process share. A child copies it.
+struct TracedProcess {
   Address vdso = 0;
-  bool traps_cpuid = false;
   bool has_fixed_layout = false;  // these three are as in Image
   bool has_fixed_processor = false;
   bool has_raw_clock = false;
@@ -31,31 +26,17 @@ struct TracedMemory {
   std::shared_ptr<Breakpoints> breakpoints;                       // null: it never stops at locks
 };
 
-// The destructor kills and reaps the process.
-struct TracedProcess : TracedMemory {
-  TracedProcess(pid_t of_process, pid_t of_group) : id(of_process), group(of_group) {}
-  TracedProcess(const TracedProcess&) = delete;
-  TracedProcess& operator=(const TracedProcess&) = delete;
-  ~TracedProcess();
-
-  pid_t id;
-  pid_t group;
-};
-
 class TracedThread final : public Cpu {
  public:
-  TracedThread(Tracer& tracer, std::shared_ptr<TracedProcess> process, pid_t id)
-      : tracer_(tracer), process_(std::move(process)), id_(id) {}
-  ~TracedThread() override;
-
-  // Takes control of a new process, and makes a call before the gadget is mapped.
-  Result FirstNative(std::uint64_t number, const Arguments& arguments);
+  TracedThread(Tracer& tracer, std::shared_ptr<TracedProcess> process, std::unique_ptr<RealThread> real,
+               const user_regs_struct& registers)
+      : tracer_(tracer), process_(std::move(process)), real_(std::move(real)), registers_(registers) {}
 
   // elf_loader.cc: replaces the stub by the program. The process has the image's two files under these descriptors.
   void LoadProgram(const Image& image, int program, int interpreter);
 
-  void Read(Address address, std::span<char> bytes) override;
-  void Write(Address address, std::string_view bytes) override;
+  void Read(Address address, std::span<char> bytes) override { real_->Read(address, bytes); }
+  void Write(Address address, std::string_view bytes) override { real_->Write(address, bytes); }
 
   Stop Resume(Duration monotonic, Duration wall) override;
   void Advance(std::uint32_t steps) override;  // breakpoints.cc
@@ -72,7 +53,7 @@ class TracedThread final : public Cpu {
 
   Result Native(std::uint64_t number, const Arguments& arguments) override;
   Result Map(Arguments arguments, int backing, bool written_through) override;
-  [[nodiscard]] std::vector<Mapping> Mappings() const override;
+  [[nodiscard]] std::vector<Mapping> Mappings() const override { return real_->Mappings(); }
   void WatchGeneratedCode() override;  // processor.cc
   void TrapProtection() override;
   void LimitStack(std::uint64_t bytes) override;
@@ -81,26 +62,18 @@ class TracedThread final : public Cpu {
   std::unique_ptr<Cpu> Clone(std::uint64_t flags, Address stack, Address tls) override;
 
  private:
-  void Trace(__ptrace_request request, Address address, const void* data) const;
-  // Lets the thread run with these registers. The real kernel skips the call at which it had stopped.
-  void Continue(user_regs_struct registers, __ptrace_request request = PTRACE_CONT) const;
-  // Returns the status of the next stop. `whom` is as for waitpid.
-  int Wait(pid_t whom) const;
-  [[nodiscard]] user_regs_struct RegistersFor(Address gadget, std::uint64_t number, const Arguments& arguments) const;
-  Result CallAt(Address gadget, std::uint64_t number, const Arguments& arguments);
   Stop RunToStop();
   bool EmulateTimeStampCounter();
   [[nodiscard]] std::string Place() const;
-  Result Direct(std::uint64_t number, const Arguments& arguments) {
-    return CallAt(process_->vdso + kGadgetOffset, number, arguments);
-  }
-  // These two also reach code. A bad address reads as ones.
-  [[nodiscard]] std::array<char, sizeof(Address)> Peek(Address address) const;
-  void Poke(Address address, std::uint8_t byte);
+  Result Direct(std::uint64_t number, const Arguments& arguments) { return real_->Call(number, arguments); }
+  RealThread::Word Peek(Address address) { return real_->Peek(address); }
+  void Poke(Address address, std::uint8_t byte) { real_->Poke(address, byte); }
+  // The next instruction, and what follows it.
+  std::uint64_t Code() { return std::bit_cast<std::uint64_t>(Peek(registers_.rip)); }
   // Executes one instruction. False: it needs an ordinary run, and nothing has happened.
   bool Step();
   // Nothing: the thread goes on.
-  std::optional<Stop> StopOfSignal(int signal);
+  std::optional<Stop> StopOfSignal(const Halt& halt);
 
   // --- breakpoints.cc ---
   void AddBreakpoints(const Sites& sites, Address address, const Arguments& arguments);
@@ -113,7 +86,6 @@ class TracedThread final : public Cpu {
 
   // --- spins.cc ---
   bool StopsInCycle(std::size_t most_steps);
-  [[nodiscard]] std::string VectorRegisters() const;
 
   // --- elf_loader.cc ---
   // Returns the difference between its addresses in memory and in the file.
@@ -135,8 +107,8 @@ class TracedThread final : public Cpu {
 
   Tracer& tracer_;
   std::shared_ptr<TracedProcess> process_;
-  pid_t id_;
-  user_regs_struct registers_{};  // with which it will resume
+  std::unique_ptr<RealThread> real_;
+  user_regs_struct registers_;  // with which it will resume
   Address stopped_at_site_ = 0;
   std::map<Address, std::string> memory_of_spin_;
 };

@@ -3,8 +3,6 @@
 #include <asm/prctl.h>
 #include <cpuid.h>
 #include <elf.h>
-#include <linux/filter.h>
-#include <linux/seccomp.h>
 #include <sys/mman.h>
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -16,8 +14,10 @@
 #include <cstring>
 #include <system_error>
 
+#include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
 #include "sim/programs/generated.h"
+#include "sim/programs/tracer/ptrace_thread.h"
 #include "sim/programs/tracer/traced_thread.h"
 
 namespace sim::programs {
@@ -101,10 +101,6 @@ struct Launch {
   }
 };
 
-void Demand(Result result, std::string_view facility) {
-  if (result < 0) KernelRefuses(facility, static_cast<int>(-result));
-}
-
 // The name is writable, as on Linux: programs pass it to dirname(3).
 Address PlaceName(TracedThread& thread, const std::string& name) {
   const std::string_view bytes(name.c_str(), name.size() + 1);
@@ -146,6 +142,11 @@ void KernelRefuses(std::string_view facility, int error) {
   throw CannotRun("the kernel refuses " + std::string(facility) + ": " + std::generic_category().message(error));
 }
 
+std::uint64_t Demand(Result result, std::string_view facility) {
+  if (result < 0) KernelRefuses(facility, static_cast<int>(-result));
+  return static_cast<std::uint64_t>(result);
+}
+
 std::shared_ptr<Tracer> Tracer::OfThisThread() {
   thread_local std::weak_ptr<Tracer> current;
   std::shared_ptr<Tracer> tracer = current.lock();
@@ -184,12 +185,7 @@ Address Tracer::Share(std::string_view bytes) {
   return kScratchOffset;
 }
 
-void Tracer::AddFilter(Cpu& thread, Address vdso, std::string_view instructions) {
-  const Address filter = vdso + Share(instructions);
-  const Address header = filter + instructions.size();  // a struct sock_fprog
-  thread.Put(header, std::array<std::uint64_t, 2>{instructions.size() / sizeof(sock_filter), filter});
-  Demand(thread.Native(SYS_seccomp, {SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, header}), "seccomp");
-}
+Address Tracer::SharePathOf(int descriptor) { return Share(absl::StrCat("/proc/", own_process_, "/fd/", descriptor)); }
 
 void Tracer::TrapOwnCpuid(bool traps) {
   if (std::exchange(traps_own_cpuid_, traps) != traps) syscall(SYS_arch_prctl, ARCH_SET_CPUID, traps ? 0 : 1);
@@ -217,24 +213,25 @@ std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
   const std::array files{image.has_fixed_layout ? stub_file_ : image.backing, shared_file_, image.backing,
                          image.interpreter < 0 ? image.backing : image.interpreter};
   const pid_t id = Launch{files, PointersTo(image.arguments), PointersTo(image.environment)}.Start();
-  const auto process = std::make_shared<TracedProcess>(id, id);
+  const auto process = std::make_shared<TracedProcess>();
   const Address vdso = process->vdso = image.has_fixed_layout ? kVdsoAddress : kEarlyVdsoAddress;
   process->has_fixed_layout = image.has_fixed_layout;
   process->has_fixed_processor = image.has_fixed_processor;
   process->has_raw_clock = image.has_raw_clock;
   if (image.stops_at_locks) process->breakpoints = std::make_shared<Breakpoints>();
-  auto thread = std::make_unique<TracedThread>(*this, process, id);
-  Demand(thread->FirstNative(SYS_mmap,
-                             {vdso, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),
-         "an executable mapping of a memfd");
-  Demand(thread->Native(SYS_mmap, {vdso + kVdsoBytes, kPageBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
-                                   kSharedDescriptor, kVdsoBytes}),
+  auto owned = std::make_unique<PtraceThread>(*this, std::make_shared<RealProcess>(id, id), id, vdso);
+  PtraceThread& real = *owned;
+  Demand(
+      real.FirstCall(SYS_mmap, {vdso, kVdsoBytes, PROT_READ | PROT_EXEC, MAP_PRIVATE | MAP_FIXED, kSharedDescriptor}),
+      "an executable mapping of a memfd");
+  Demand(real.Call(SYS_mmap, {vdso + kVdsoBytes, kPageBytes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_FIXED,
+                              kSharedDescriptor, kVdsoBytes}),
          "shared memory");
+  auto thread = std::make_unique<TracedThread>(*this, process, std::move(owned), real.first_registers());
   if (image.has_fixed_layout) thread->LoadProgram(image, kProgramDescriptor, kInterpreterDescriptor);
-  thread->Native(SYS_close_range, {0, kDescriptors});
-  process->traps_cpuid =
-      image.traps_cpuid && CanTrapCpuid() && thread->Native(SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0;
-  AddFilter(*thread, vdso, image.has_fixed_layout ? kSeccompFilterOfFixedLayout : kSeccompFilter);
+  real.Call(SYS_close_range, {0, kDescriptors});
+  if (image.traps_cpuid) real.TrapCpuid();
+  real.AddFilter(image.has_fixed_layout ? kSeccompFilterOfFixedLayout : kSeccompFilter);
   if (!image.has_fixed_layout) RewriteAuxiliaryVector(*thread, image);
   return thread;
 }

@@ -19,6 +19,8 @@ namespace sim::programs {
 
 // Throws CannotRun.
 [[noreturn]] void KernelRefuses(std::string_view facility, int error = errno);
+// Returns the result of a real call, unless it is an error.
+std::uint64_t Demand(Result result, std::string_view facility);
 
 // elf_loader.cc: a program that does nothing. The real kernel starts it, and the tracer then loads the real one.
 std::string StubProgram();
@@ -43,15 +45,16 @@ class Tracer final : public Loader {
   Watchdog& watchdog() { return watchdog_; }
   // Makes a few bytes readable in every process, until the next call. Returns their distance from its vDSO.
   Address Share(std::string_view bytes);
+  // Likewise, the path by which they can open a descriptor of faultline.
+  Address SharePathOf(int descriptor);
 
-  // Adds a seccomp filter to all threads of the process.
-  void AddFilter(Cpu& thread, Address vdso, std::string_view instructions);
   // The real processor's answer, without the sources of randomness and the number of the core.
   std::array<std::uint32_t, 4> Cpuid(std::uint32_t leaf, std::uint32_t subleaf);
 
  private:
   Watchdog watchdog_;
   OneCore core_;
+  pid_t own_process_ = getpid();
   int shared_file_ = -1;
   int stub_file_ = -1;
   bool traps_own_cpuid_ = false;

@@ -15,9 +15,8 @@ Watchdog::~Watchdog() {
   thread_.join();
 }
 
-void Watchdog::Watch(pid_t process, pid_t thread) {
+void Watchdog::Watch(WatchedThread thread) {
   const std::lock_guard lock(mutex_);
-  process_ = process;
   running_ = thread;
   used_ = {};
   ++turns_;
@@ -43,12 +42,13 @@ void Watchdog::Patrol() {
   while (!ending_.wait_for(lock, kPeriod, [this] { return ends_; })) {
     clockid_t clock{};
     timespec time{};
-    if (process_ == 0 || clock_getcpuclockid(process_, &clock) != 0 || clock_gettime(clock, &time) != 0) continue;
+    const pid_t process = running_.process;
+    if (process == 0 || clock_getcpuclockid(process, &clock) != 0 || clock_gettime(clock, &time) != 0) continue;
     const auto used = std::chrono::seconds(time.tv_sec) + std::chrono::nanoseconds(time.tv_nsec);
     if (std::exchange(turn, turns_) != turns_) used_before = used;
     if (used - used_before < std::clamp<std::chrono::nanoseconds>(kGrowth * used_, kPeriod, kLimit)) continue;
     used_ = used - used_before;
-    tgkill(process_, running_, SIGSTOP);
+    tgkill(process, running_.thread, running_.signal);
   }
 }
 

@@ -4,14 +4,14 @@
 // it spins (spins.cc), ever more seldom and ever more closely. At the limit, its run is unsupported.
 #pragma once
 
-#include <sys/types.h>
-
 #include <algorithm>
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <mutex>
 #include <thread>
+
+#include "sim/programs/tracer/real_thread.h"
 
 namespace sim::programs {
 
@@ -22,9 +22,9 @@ class Watchdog {
   Watchdog() : thread_(&Watchdog::Patrol, this) {}
   ~Watchdog();
 
-  // This real thread runs from now on. It gets SIGSTOP for each look, and at the limit.
-  void Watch(pid_t process, pid_t thread);
-  void Release() { Watch(0, 0); }
+  // This real thread runs from now on. It gets its signal for each look, and at the limit.
+  void Watch(WatchedThread thread);
+  void Release() { Watch({}); }
   bool Expired();
   // The single steps that the present look may take. They cost a small part of the time that the thread has used.
   std::size_t StepsOfLook();
@@ -39,8 +39,7 @@ class Watchdog {
   bool ends_ = false;
   std::chrono::nanoseconds used_{};  // at the last signal of this turn
   std::size_t longest_spin_ = 0;
-  pid_t process_ = 0;  // 0: none runs
-  pid_t running_ = 0;
+  WatchedThread running_;  // without a process: none
   std::uint64_t turns_ = 0;
   std::thread thread_;
 };
