@@ -40,7 +40,6 @@ void TracedThread::EnterHandler(const HandlerEntry& entry) {
   std::string vectors = real_->Vectors();
   vectors.resize(process_->has_fixed_processor ? kMostSavedBytes : std::min(vectors.size(), kMostSavedBytes));
   const Address vectors_at = (entry.stack_top.value_or(registers_.rsp - kRedZone) - vectors.size()) / 64 * 64;
-  Write(vectors_at, vectors);
 
   SignalFrame frame{};
   frame.restorer = entry.restorer;
@@ -51,6 +50,8 @@ void TracedThread::EnterHandler(const HandlerEntry& entry) {
   for (std::size_t i = 0; i < kSavedRegisters.size(); ++i)
     frame.context.machine.gregs[i] = static_cast<greg_t>(registers_.*kSavedRegisters[i]);
   const Address frame_at = (vectors_at - sizeof frame) / 16 * 16 - 8;
+  Peek(frame_at);  // the first thread's stack grows for this, but since Linux 6.4 not for process_vm_writev
+  Write(vectors_at, vectors);
   Put(frame_at, frame);
 
   registers_.rip = entry.handler;
