@@ -12,7 +12,11 @@ extern const std::array<const char*, 512> kCallNames;  // empty: libseccomp does
 
 extern const std::string_view kSeccompFilterOfFixedLayout;
 
-// That filter stops the mappings of at least this size.
+// For a process with the simulator inside. It may use only this descriptor, which is its /proc/self/mem.
+extern const std::string_view kSeccompFilterInside;
+inline constexpr int kDescriptorOfMemory = 0;
+
+// The filter of the fixed layout stops the mappings of at least this size.
 inline constexpr std::size_t kHugePageBytes = std::size_t{2} << 20;
 
 }  // namespace sim::programs

@@ -46,7 +46,7 @@ foreach(folder files kernel net)
 endforeach()
 target_sources(faultline_sim PRIVATE $<TARGET_OBJECTS:faultline_kernel>)
 
-file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/tracer/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/tracer/*.cc ${PROGRAMS}/tracer/inside/*.cc)
 target_sources(faultline_tracer PRIVATE ${sources})
 target_compile_options(faultline_tracer PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(faultline_tracer PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY})

@@ -1,5 +1,6 @@
-// The functions of machine.h and endpoint.h in a build that cannot trace programs.
+// The functions of machine.h, endpoint.h and inside.h in a build that cannot trace programs.
 #include "sim/programs/endpoint.h"
+#include "sim/programs/inside.h"
 #include "sim/programs/machine.h"
 
 namespace sim::programs {
@@ -13,6 +14,12 @@ std::string WhyProgramsCannotRun() {
 }
 
 std::vector<std::string> GapsInPortability() { return {}; }
+
+void PrepareInside(char** /*arguments*/) {}
+std::string WhyNotInside() { return WhyProgramsCannotRun(); }
+std::string RunInside(absl::FunctionRef<void()> /*run*/, absl::FunctionRef<void()> /*meanwhile*/) {
+  return WhyNotInside();
+}
 
 // NOLINTNEXTLINE(performance-unnecessary-value-param): the other definition keeps the plan
 std::unique_ptr<Machine> MakeMachine(MachinePlan /*plan*/, Hardware& /*hardware*/) {

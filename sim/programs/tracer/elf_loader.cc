@@ -13,8 +13,6 @@
 namespace sim::programs {
 namespace {
 
-constexpr Address kProgramBase = 0x5555'5555'4000;  // of a position-independent one: ELF_ET_DYN_BASE
-constexpr Address kStubAddress = 0x5560'0000'0000;  // the heap of brk(2) follows it
 constexpr std::uint64_t kAnonymous = MAP_PRIVATE | MAP_ANONYMOUS;
 
 constexpr Address PageBelow(Address address) { return address / kPageBytes * kPageBytes; }

@@ -156,6 +156,11 @@ Result PtraceThread::FirstCall(std::uint64_t number, const Arguments& arguments)
 
 void PtraceThread::TrapCpuid() { traps_cpuid_ = CanTrapCpuid() && Call(SYS_arch_prctl, {ARCH_SET_CPUID, 0}) == 0; }
 
+std::shared_ptr<RealProcess> PtraceThread::Detach(const user_regs_struct& registers) {
+  Continue(registers, PTRACE_DETACH);
+  return process_;
+}
+
 void PtraceThread::AddFilter(std::string_view instructions) {
   const Address filter = vdso_ + tracer_.Share(instructions);
   const Address header = filter + instructions.size();  // a struct sock_fprog

@@ -24,8 +24,11 @@ class PtraceThread final : public RealThread {
   // Takes control of a new process, and makes a call before the gadget is mapped.
   Result FirstCall(std::uint64_t number, const Arguments& arguments);
   [[nodiscard]] const user_regs_struct& first_registers() const { return first_registers_; }
+  [[nodiscard]] Address vdso() const { return vdso_; }
   // Does nothing on a machine that cannot.
   void TrapCpuid();
+  // Lets the only thread of a process run freely, with these registers. Only the destructor may follow.
+  std::shared_ptr<RealProcess> Detach(const user_regs_struct& registers);
 
   void Read(Address address, std::span<char> bytes) override;
   void Write(Address address, std::string_view bytes) override;

@@ -2,6 +2,7 @@
 #include <sys/mman.h>
 
 #include "absl/cleanup/cleanup.h"
+#include "sim/programs/inside.h"
 #include "sim/programs/kernel/scheduler.h"
 #include "sim/programs/machine.h"
 #include "sim/programs/tracer/decoder.h"
@@ -50,6 +51,18 @@ std::string WhyProgramsCannotRun() {
   } catch (const Errno& error) {
     return "the kernel refuses execveat: " + std::generic_category().message(error.number);
   }
+}
+
+// Loads a copy of faultline itself, which patches its code, and runs it up to its first stop.
+std::string WhyNotInside() {
+  const int self = open("/proc/self/exe", O_RDONLY | O_CLOEXEC);
+  const absl::Cleanup close_self = [self] { close(self); };
+  const Image image{.backing = self, .arguments = {"faultline"}, .has_fixed_layout = true, .has_fixed_processor = true};
+  const auto run = [&] {
+    const std::shared_ptr<Tracer> tracer = Tracer::OfThisThread();
+    tracer->Load(image)->Resume({}, {});
+  };
+  return RunInside(run, [] {});
 }
 
 }  // namespace sim::programs

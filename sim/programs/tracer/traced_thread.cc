@@ -131,7 +131,7 @@ void TracedThread::TrapProtection() {
                                                 BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mprotect, 0, 1),
                                                 BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE),
                                                 BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)}};
-  real_->AddFilter({reinterpret_cast<const char*>(kFilter.data()), sizeof kFilter});
+  AddFilter({reinterpret_cast<const char*>(kFilter.data()), sizeof kFilter});
 }
 
 // The first mapping lies at least 128 MiB below the stack (mmap_base).

@@ -14,6 +14,9 @@
 
 namespace sim::programs {
 
+inline constexpr Address kProgramBase = 0x5555'5555'4000;  // of a position-independent one: ELF_ET_DYN_BASE
+inline constexpr Address kStubAddress = 0x5560'0000'0000;  // the heap of brk(2) follows it
+
 // The state that the threads of a process share. A child copies it.
 struct TracedProcess {
   Address vdso = 0;
@@ -31,6 +34,10 @@ class TracedThread final : public Cpu {
   TracedThread(Tracer& tracer, std::shared_ptr<TracedProcess> process, std::unique_ptr<RealThread> real,
                const user_regs_struct& registers)
       : tracer_(tracer), process_(std::move(process)), real_(std::move(real)), registers_(registers) {}
+
+  // Another tracer goes on with this thread.
+  void HandOver(std::unique_ptr<RealThread> real) { real_ = std::move(real); }
+  void AddFilter(std::string_view instructions) { real_->AddFilter(instructions); }
 
   // elf_loader.cc: replaces the stub by the program. The process has the image's two files under these descriptors.
   void LoadProgram(const Image& image, int program, int interpreter);

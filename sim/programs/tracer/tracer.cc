@@ -17,6 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
 #include "sim/programs/generated.h"
+#include "sim/programs/tracer/inside/inside_thread.h"
 #include "sim/programs/tracer/ptrace_thread.h"
 #include "sim/programs/tracer/traced_thread.h"
 
@@ -231,7 +232,9 @@ std::unique_ptr<Cpu> Tracer::Load(const Image& image) {
   if (image.has_fixed_layout) thread->LoadProgram(image, kProgramDescriptor, kInterpreterDescriptor);
   real.Call(SYS_close_range, {0, kDescriptors});
   if (image.traps_cpuid) real.TrapCpuid();
-  real.AddFilter(image.has_fixed_layout ? kSeccompFilterOfFixedLayout : kSeccompFilter);
+  if (inside::Job* const job = inside::Job::OfThisThread(); job != nullptr && image.has_fixed_processor)
+    thread->HandOver(inside::TakeOver(*job, *this, real));
+  thread->AddFilter(image.has_fixed_layout ? kSeccompFilterOfFixedLayout : kSeccompFilter);
   if (!image.has_fixed_layout) RewriteAuxiliaryVector(*thread, image);
   return thread;
 }

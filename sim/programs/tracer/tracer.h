@@ -42,6 +42,7 @@ class Tracer final : public Loader {
   // hypervisor that doubles the cost of a call, so the tracer does as the thread that it runs.
   void TrapOwnCpuid(bool traps);
   ClockPage& clock() { return *reinterpret_cast<ClockPage*>(shared_ + kVdsoBytes); }
+  [[nodiscard]] int shared_file() const { return shared_file_; }  // the vDSO, and that page
   Watchdog& watchdog() { return watchdog_; }
   // Makes a few bytes readable in every process, until the next call. Returns their distance from its vDSO.
   Address Share(std::string_view bytes);

@@ -1,6 +1,7 @@
 // Prints the definitions of generated.h: generate VDSO. It runs during the build, so faultline itself does not link
 // libseccomp.
 #include <asm/prctl.h>
+#include <fcntl.h>
 #include <seccomp.h>
 #include <sys/mman.h>
 
@@ -18,6 +19,18 @@ void Require(bool holds, const char* step) {
   std::exit(1);
 }
 
+void Allow(scmp_filter_ctx filter, int call, std::initializer_list<scmp_arg_cmp> conditions) {
+  Require(seccomp_rule_add_array(filter, SCMP_ACT_ALLOW, call, conditions.size(), conditions.begin()) == 0, "a rule");
+}
+
+std::FILE* Export(scmp_filter_ctx filter) {
+  std::FILE* file = std::tmpfile();
+  Require(file != nullptr && seccomp_export_bpf(filter, fileno(file)) == 0, "seccomp_export_bpf");
+  seccomp_release(filter);
+  Require(std::fseek(file, 0, SEEK_SET) == 0, "fseek");
+  return file;
+}
+
 // Every call stops its thread, except those that change only the process's private memory. With a fixed layout,
 // the tracer also sees large mappings (placement.cc) and those for generated code (processor.cc).
 std::FILE* CompileFilter(bool has_fixed_layout) {
@@ -25,9 +38,7 @@ std::FILE* CompileFilter(bool has_fixed_layout) {
   Require(seccomp_api_set(1) == 0, "seccomp_api_set");
   scmp_filter_ctx filter = seccomp_init(SCMP_ACT_TRACE(0));
   Require(filter != nullptr && seccomp_attr_set(filter, SCMP_FLTATR_ACT_BADARCH, SCMP_ACT_TRAP) == 0, "seccomp_init");
-  const auto allow = [&](int call, std::initializer_list<scmp_arg_cmp> conditions) {
-    Require(seccomp_rule_add_array(filter, SCMP_ACT_ALLOW, call, conditions.size(), conditions.begin()) == 0, "a rule");
-  };
+  const auto allow = [&](int call, std::initializer_list<scmp_arg_cmp> conditions) { Allow(filter, call, conditions); };
   for (const int call : {SCMP_SYS(brk), SCMP_SYS(mprotect), SCMP_SYS(munmap)}) allow(call, {});
   constexpr scmp_datum_t kKindOfMapping = MAP_TYPE | MAP_ANONYMOUS | MAP_HUGETLB | MAP_LOCKED;
   constexpr scmp_arg_cmp kIsPrivate{3, SCMP_CMP_MASKED_EQ, kKindOfMapping, MAP_PRIVATE | MAP_ANONYMOUS};
@@ -45,11 +56,24 @@ std::FILE* CompileFilter(bool has_fixed_layout) {
   allow(SCMP_SYS(madvise), {{2, SCMP_CMP_EQ, MADV_DONTNEED, 0}});
   for (const scmp_datum_t request : {ARCH_SET_FS, ARCH_GET_FS, ARCH_SET_GS, ARCH_GET_GS})
     allow(SCMP_SYS(arch_prctl), {{0, SCMP_CMP_EQ, request, 0}});
-  std::FILE* file = std::tmpfile();
-  Require(file != nullptr && seccomp_export_bpf(filter, fileno(file)) == 0, "seccomp_export_bpf");
-  seccomp_release(filter);
-  Require(std::fseek(file, 0, SEEK_SET) == 0, "fseek");
-  return file;
+  return Export(filter);
+}
+
+// Syscall user dispatch catches all calls but those of inside/switches.cc. A program could jump there, so this filter
+// kills the process unless the call is one that the tracer needs. None of them sends a packet or writes to a file.
+std::FILE* CompileFilterInside() {
+  Require(seccomp_api_set(1) == 0, "seccomp_api_set");
+  scmp_filter_ctx filter = seccomp_init(SCMP_ACT_KILL);
+  Require(filter != nullptr, "seccomp_init");
+  for (const int call :
+       {SCMP_SYS(futex), SCMP_SYS(rt_sigreturn), SCMP_SYS(rt_sigprocmask), SCMP_SYS(brk), SCMP_SYS(mmap),
+        SCMP_SYS(munmap), SCMP_SYS(mremap), SCMP_SYS(mprotect), SCMP_SYS(madvise), SCMP_SYS(mincore), SCMP_SYS(close),
+        SCMP_SYS(clone), SCMP_SYS(prctl), SCMP_SYS(getpid), SCMP_SYS(getppid), SCMP_SYS(exit_group)})
+    Allow(filter, call, {});
+  Allow(filter, SCMP_SYS(open), {{1, SCMP_CMP_MASKED_EQ, ~scmp_datum_t{O_RDWR}, 0}});
+  for (const int call : {SCMP_SYS(pread64), SCMP_SYS(pwrite64)})
+    Allow(filter, call, {{0, SCMP_CMP_EQ, sim::programs::kDescriptorOfMemory, 0}});
+  return Export(filter);
 }
 
 void PrintBytes(const char* name, std::FILE* file) {
@@ -78,6 +102,7 @@ int main(int count, char** arguments) {
   PrintBytes("kVdsoImage", std::fopen(arguments[1], "rb"));
   PrintBytes("kSeccompFilter", CompileFilter(false));
   PrintBytes("kSeccompFilterOfFixedLayout", CompileFilter(true));
+  PrintBytes("kSeccompFilterInside", CompileFilterInside());
   PrintCallNames();
   std::puts("}");
 }
