@@ -6,6 +6,7 @@
 
 #include "protocols/foreign/guard.h"
 #include "tools/options.h"
+#include "tools/programs/tracers.h"
 #include "tools/support/exit_code.h"
 
 namespace {
@@ -20,6 +21,7 @@ int AfterOutput(int code) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  tools::programs::PrepareTracers(argc, argv);
   foreign::ReportCrashes();
   try {
     return AfterOutput(tools::RunCommandLine(argc, argv));

@@ -162,6 +162,8 @@ Argument& Command::AddAllowPrograms() {
     if (allowed) scenarios::AllowPrograms(true);
     return absl::OkStatus();
   });
+  // PrepareTracers has already acted on it.
+  Add("--ptrace", Variable<bool>(), "run programs under ptrace, and not with the faster tracer");
   return Add("--allow-programs", allowed, "run the commands that a scenario or seed file names; this is no sandbox");
 }
 

@@ -23,6 +23,7 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/platform.h"
 #include "scenarios/format/program_trust.h"
+#include "sim/programs/inside.h"
 #include "sim/programs/machine.h"
 #include "tools/commands.h"
 #include "tools/commands/command.h"
@@ -109,6 +110,12 @@ std::string TracingOfPrograms() {
   return why_not.empty() ? "tracing works" : "cannot run: " + why_not;
 }
 
+std::string TracerOfPrograms() {
+  if (!sim::programs::WhyProgramsCannotRun().empty()) return "programs cannot run";
+  const std::string why_not = sim::programs::WhyNotInside();
+  return why_not.empty() ? "syscall user dispatch; ptrace repeats violations" : "ptrace, since " + why_not;
+}
+
 std::string PortabilityOfPrograms() {
   if (!sim::programs::WhyProgramsCannotRun().empty()) return "programs cannot run";
   std::vector<std::string> gaps = sim::programs::GapsInPortability();
@@ -141,7 +148,8 @@ Facts Describe() {
           {"invariants", JudgedExamples()},
           {"programs", TracingOfPrograms()},
           {"servers", InstalledServers()},
-          {"portability", PortabilityOfPrograms()}};
+          {"portability", PortabilityOfPrograms()},
+          {"tracer", TracerOfPrograms()}};
 }
 
 int PrintFacts(bool json) {

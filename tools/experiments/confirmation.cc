@@ -7,6 +7,7 @@
 #include "absl/strings/cord.h"
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/seed_file.h"
+#include "sim/programs/inside.h"
 #include "sim/programs/report.h"
 #include "tools/experiments/difference.h"
 
@@ -60,6 +61,7 @@ absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job
   static ConfirmedDigests confirmed;
   absl::StatusOr<sim::Report> first = run(job);
   if (!first.ok() || !first->violation || !job.extras.confirms || confirmed.Has(first->digest)) return first;
+  const sim::programs::UnderPtrace reference;
   job.record = job.causes = false;
   job.history = nullptr;
   job.span_observer = nullptr;
@@ -96,7 +98,8 @@ bool IsNotDeterministic(const absl::Status& status) { return status.GetPayload(k
 std::string WhyProgramsDiffer(const sim::Report& first, const sim::Report& second) {
   return (first.programs && second.programs ? LogDifference(*first.programs, *second.programs) : "") +
          "\n  likely causes: a program executes rdrand or rdseed, generates code with cpuid, or reads a real file that "
-         "changes";
+         "changes"
+         "\n  if the runs agree with --ptrace, the bug is faultline's: please report it";
 }
 
 }  // namespace tools

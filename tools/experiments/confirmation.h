@@ -12,7 +12,8 @@
 
 namespace tools {
 
-// Runs a job of programs, and repeats it after a violation. IsNotDeterministic recognises the error for a difference.
+// Runs a job of programs, and repeats it under ptrace after a violation. IsNotDeterministic recognises the error for a
+// difference.
 absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job job);
 
 absl::Status NotDeterministicError(const std::string& why);

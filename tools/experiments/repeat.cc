@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "scenarios/format/seed_file.h"
+#include "sim/programs/inside.h"
 #include "tools/experiments/confirmation.h"
 #include "tools/experiments/difference.h"
 
@@ -45,6 +46,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
   std::string text = "not deterministic: " + who + " gave digest " + core::ToHex(first.digest) + ", then " +
                      core::ToHex(second.digest) + "\n  ";
   const RunRequest request{.seed = first.seed, .trail = true, .extras = {.confirms = false}};
+  const sim::programs::UnderPtrace only_the_other;
   const absl::StatusOr<sim::Report> one = RunNearby(experiment, request), other = Run(experiment, request);
   const bool differ = one.ok() && other.ok() && one->digest != other->digest;
   text += differ ? FirstDifference(scenarios::ExpectedOf(*one), scenarios::ExpectedOf(*other))

@@ -13,6 +13,7 @@
 #include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/node_crash.h"
+#include "sim/programs/inside.h"
 #include "tools/experiments/in_order.h"
 #include "tools/experiments/level_totals.h"
 #include "tools/experiments/names.h"
@@ -126,6 +127,7 @@ class Piece {
       const std::scoped_lock lock(mutex_);
       unconfirmed_.push_back(run);
     }
+    const sim::programs::UnderPtrace reference;
     const absl::StatusOr<sim::Report> again = Run(target.experiment, request);
     if (StopRequested()) return absl::CancelledError();
     if (!again.ok()) return again.status();

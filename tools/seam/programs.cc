@@ -3,6 +3,7 @@
 #include "tools/explaining/story.h"
 #include "tools/programs/binding.h"
 #include "tools/programs/refusals.h"
+#include "tools/programs/tracers.h"
 #include "tools/shrinking/programs/program_shrinker.h"
 
 namespace tools {
@@ -10,7 +11,8 @@ namespace {
 
 Protocol EntryOfPrograms() {
   Protocol entry = programs::DescribePrograms();
-  entry.run = entry.collect = [once = entry.run](const Job& job) { return RunConfirmed(once, job); };
+  const auto once = [run = entry.run](const Job& job) { return programs::RunWithEitherTracer(run, job); };
+  entry.run = entry.collect = [once](const Job& job) { return RunConfirmed(once, job); };
   // A run takes seconds.
   entry.efforts = {.fuzz_runs = 200,
                    .runs_per_job = 4,
