@@ -25,6 +25,13 @@ add_test(NAME server.http_clients COMMAND ${PYTHON_TEST} ${CMAKE_CURRENT_SOURCE_
 set_tests_properties(server.http_clients PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
 add_dependencies(servers_tests guest_service)
 
+add_test(NAME server.tracers COMMAND sh ${CMAKE_CURRENT_SOURCE_DIR}/tracers.sh ${FAULTLINE_PROGRAM}
+  $<TARGET_FILE_DIR:guest_rogue>)
+add_test(NAME server.kernel_inside COMMAND programs_test
+  --gtest_filter=*/Real*:TracedMachine.*:Portability.*:NameSpace.*:OwnNetwork.*:ProgramDisk.* --inside)
+set_tests_properties(server.tracers server.kernel_inside PROPERTIES TIMEOUT 600 SKIP_RETURN_CODE 77)
+add_dependencies(servers_tests programs_test)
+
 # The guides that need servers.
 set(GUIDE sh ${CMAKE_SOURCE_DIR}/tests/docs/guide.sh)
 add_test(NAME server.services_guide COMMAND ${GUIDE} collectors/services ${FAULTLINE_PROGRAM} node
