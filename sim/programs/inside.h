@@ -15,7 +15,7 @@ void PrepareInside(char** arguments);
 std::string WhyNotInside();
 
 // Calls `run` on a thread whose machines have this tracer, and `meanwhile` on the caller's, about 100 times a second.
-// `run` is slow to reach the caller's stack, so it should copy what it often uses.
+// Each access to the caller's stack is slow there, so copy the values that `run` often uses.
 //
 // Returns "", or the reason why the tracer gave up. All results of `run` are then void: repeat it under ptrace.
 std::string RunInside(absl::FunctionRef<void()> run, absl::FunctionRef<void()> meanwhile);

@@ -75,7 +75,7 @@ class TracedThread final : public Cpu {
   Result Direct(std::uint64_t number, const Arguments& arguments) { return real_->Call(number, arguments); }
   RealThread::Word Peek(Address address) { return real_->Peek(address); }
   void Poke(Address address, std::uint8_t byte) { real_->Poke(address, byte); }
-  // The next instruction, and what follows it.
+  // Eight bytes, from the next instruction on.
   std::uint64_t Code() { return std::bit_cast<std::uint64_t>(Peek(registers_.rip)); }
   // Executes one instruction. False: it needs an ordinary run, and nothing has happened.
   bool Step();

@@ -1,5 +1,5 @@
-// Does what a tracer inside its process must survive: rogue WAY [ADDRESS]. With `refuse`, it runs a command for which
-// the kernel refuses syscall user dispatch.
+// Misbehaves in ways that test a tracer inside its process: rogue WAY [ADDRESS]. With `refuse`, it runs a command for
+// which the kernel refuses syscall user dispatch.
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <sys/mman.h>

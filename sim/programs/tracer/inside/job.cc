@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include <bit>
-#include <chrono>
 #include <cstdlib>
+#include <ctime>
 #include <exception>
 #include <memory>
 #include <tuple>
@@ -61,9 +61,10 @@ bool StartThread(pthread_t& thread, Span stack, Work& work) {
 }
 
 bool EndsSoon(pthread_t thread) {
-  constexpr std::chrono::nanoseconds kPeriod = std::chrono::milliseconds(10), kSecond = std::chrono::seconds(1);
-  const std::chrono::nanoseconds end = std::chrono::system_clock::now().time_since_epoch() + kPeriod;
-  const timespec deadline{end / kSecond, (end % kSecond).count()};
+  constexpr std::int64_t kPeriod = 10'000'000, kSecond = 1'000'000'000;  // in nanoseconds
+  timespec now{};
+  clock_gettime(CLOCK_REALTIME, &now);
+  const timespec deadline{now.tv_sec + (now.tv_nsec + kPeriod) / kSecond, (now.tv_nsec + kPeriod) % kSecond};
   return pthread_timedjoin_np(thread, nullptr, &deadline) == 0;
 }
 

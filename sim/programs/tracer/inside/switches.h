@@ -27,8 +27,8 @@ constexpr Place PlaceOf(pid_t process, Place channel) { return static_cast<Place
 // The protection keys in a program's process (pkeys(7)). The program's own memory has key 0.
 inline constexpr std::uint64_t kKeyOfSimulator = 1, kKeyOfBoth = 2;
 
-// The watchdog's signal. It is blocked unless the program runs: a handler starts without the right to its own stack, so
-// before Linux 6.12 a second signal at that moment would kill the process.
+// The watchdog's signal, which is blocked unless the program runs. A handler starts without the right to its own stack.
+// So before Linux 6.12, a second signal at that moment would kill the process.
 inline constexpr int kLookSignal = SIGURG;
 inline constexpr std::array kCaughtSignals{SIGSYS, SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, kLookSignal};
 
