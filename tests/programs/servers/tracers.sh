@@ -4,7 +4,8 @@
 #   tracers.sh PROGRAM GUESTS
 set -eu
 program=$(realpath "$1")
-rogue=$(realpath "$2/rogue")
+guests=$(realpath "$2")
+rogue=$guests/rogue
 "$program" doctor | grep '^tracer  *syscall user dispatch' || exit 77
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -34,8 +35,7 @@ for way in forks unmap-all; do
 done
 
 # A violation is repeated under ptrace, and so is each run of --recheck.
-echo "cluster { programs { nodes: 1 command: '$2/crasher WriteToNull late' } } run { duration: '3s' }" >crash.txtpb
-digest crash "$program" run crash.txtpb --allow-programs
+digest crash "$program" run -- "$guests/crasher" WriteToNull
 grep 'ptrace repeats a run' crash.why
 echo "cluster { programs { nodes: 1 command: 'sleep 100' } } run { duration: '1s' }" >sleep.txtpb
 "$program" fuzz sleep.txtpb --allow-programs --runs 4 --jobs 2 --recheck 100% --corpus found 2>recheck.why || true
