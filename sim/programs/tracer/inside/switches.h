@@ -63,7 +63,7 @@ struct Turn {
   Registers* running = nullptr;
   Trap trap;
 };
-void SetTurnOfThisThread(Turn* turn);
+void SetTurnOfThisThread(Turn* of_this_thread);
 
 // Each process has its own copy of this memory, at the same address.
 struct OwnMemory {
@@ -94,6 +94,6 @@ Result ForkIn(Place place, Place channel, pid_t faultline);
 
 // For another thread, from time to time: brings the simulator home if its process has been killed. False: it was
 // between two instructions of its own, so it is lost.
-bool Rescue(Turn& turn);
+bool Rescue(Turn& of_job);
 
 }  // namespace sim::programs::inside
