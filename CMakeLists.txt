@@ -254,7 +254,7 @@ function(faultline_static_program name)
   file(GLOB ABSL_ARCHIVES ${ARCHIVES}/libabsl_*.a)
   list(TRANSFORM arg_OBJECTS REPLACE ".+" "$<TARGET_OBJECTS:faultline_\\0>")
   add_executable(${name} EXCLUDE_FROM_ALL ${arg_OBJECTS})
-  target_link_options(${name} PRIVATE -static)
+  target_link_options(${name} PRIVATE -static-pie)  # the faster tracer must lie where no program does
   set_target_properties(${name} PROPERTIES LINK_SEARCH_START_STATIC ON LINK_SEARCH_END_STATIC ON)
   target_link_libraries(${name} PRIVATE -Wl,--start-group)
   foreach(part ${arg_PARTS})

@@ -166,6 +166,8 @@ step "root: tools/bootstrap --with programs" 0 as_root /srv/faultline/tools/boot
 step "root: no server's service is enabled" 1 as_root sh -c \
   'ls /etc/rc?.d/S* /etc/systemd/system/*.wants | grep -E "etcd|zookeeper|redis|nats|postgres"'
 step "root: dpkg --install the package" 0 as_root sh -c 'dpkg --install /srv/faultline/build/packages/faultline_*.deb'
+step "visitor: the package gets the same tracer" 0 as_visitor sh -c \
+  '[ "$(faultline doctor | grep ^tracer)" = "$(/srv/faultline/build/release/faultline doctor | grep ^tracer)" ]'
 for scenario in etcd zookeeper redis_sentinel nats postgres maelstrom; do
   step "visitor: faultline run $scenario" 0 as_visitor faultline run "$scenario"
 done

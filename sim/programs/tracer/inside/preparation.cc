@@ -10,9 +10,11 @@
 
 #include <algorithm>
 #include <array>
+#include <bit>
 #include <cstdlib>
 #include <filesystem>
 #include <mutex>
+#include <span>
 
 #include "sim/programs/inside.h"
 #include "sim/programs/tracer/traced_thread.h"
@@ -24,9 +26,9 @@ namespace {
 constexpr std::uint64_t kGibibyte = std::uint64_t{1} << 30;
 // The addresses that ordinary programs use: those of fixed executables and Go's heap, those of position-independent
 // executables and brk(2), and those of mappings and the stack.
-constexpr std::array kUsualAddresses{Span{0, 1024 * kGibibyte},
-                                     Span{kProgramBase - kGibibyte, kStubAddress + 16 * kGibibyte},
-                                     Span{Image::kTopOfMappings - 128 * kGibibyte, ~Address{0}}};
+constexpr Span kLow{0, 1024 * kGibibyte};
+constexpr Span kMiddle{kProgramBase - kGibibyte, kStubAddress + 16 * kGibibyte};
+constexpr std::array kUsualAddresses{kLow, kMiddle, Span{Image::kTopOfMappings - 128 * kGibibyte, ~Address{0}}};
 
 // Has one character for each earlier start. About one start in five gets such an address.
 constexpr const char* kVariableOfStarts = "FAULTLINE_STARTS";
@@ -40,6 +42,17 @@ Preparation& OfThisProcess() {
 bool IsUnlimited(int resource) {
   rlimit limit{};
   return getrlimit(resource, &limit) == 0 && limit.rlim_cur == RLIM_INFINITY;
+}
+
+bool IsLinkedStatically() {
+  const std::span segments(std::bit_cast<const Elf64_Phdr*>(getauxval(AT_PHDR)), getauxval(AT_PHNUM));
+  return std::ranges::find(segments, Elf64_Word{PT_INTERP}, &Elf64_Phdr::p_type) == segments.end();
+}
+
+// The heap of a static, position-independent executable always begins near kProgramBase (load_elf_binary in Linux's
+// fs/binfmt_elf.c), so starting again would not help. This runs before any other constructor can allocate.
+[[gnu::constructor(101)]] void MoveHeapAside() {
+  if (IsLinkedStatically() && IsUnlimited(RLIMIT_DATA)) SkipInHeap(kMiddle);
 }
 
 std::string FindObstacle() {
@@ -66,9 +79,9 @@ bool IsInTheWay(const SharedMemory& memory) {
 // The kernel draws new addresses for each start, unless a debugger has turned that off.
 void StartAgain(char** arguments, const std::string& starts) {
   constexpr unsigned kOnlyAsk = 0xFFFF'FFFF;
-  if (kUsualAddresses.front().Overlaps(CodeOfSwitches())) return;  // it is not position-independent
+  if (kLow.Overlaps(CodeOfSwitches())) return;  // it is not position-independent
   if (starts.size() >= kMostStarts || (personality(kOnlyAsk) & ADDR_NO_RANDOMIZE) != 0) return;
-  if (getauxval(AT_BASE) == 0) return;  // the executable may be the dynamic loader
+  if (getauxval(AT_BASE) == 0 && !IsLinkedStatically()) return;  // the executable is the dynamic loader
   std::error_code unreadable;
   setenv(kVariableOfStarts, (starts + "x").c_str(), 1);
   execv(std::filesystem::read_symlink("/proc/self/exe", unreadable).c_str(), arguments);

@@ -53,6 +53,18 @@ std::vector<Span> Joined(std::vector<Span> spans, std::uint64_t gap) {
   return joined;
 }
 
+void SkipInHeap(Span span) {
+  if (!span.Contains(Span::At(EndOfHeap(), 1))) return;
+  while (EndOfHeap() < span.end) {
+    const Span step = Span::At(PagesOf(EndOfHeap(), 0).end, kHeapStepBytes);
+    if (brk(std::bit_cast<void*>(step.end)) != 0) return;
+    munmap(std::bit_cast<void*>(step.begin), step.size());
+  }
+  // Uses up the free memory below, of which malloc has about 128 KiB.
+  while (span.Contains(Span::At(std::bit_cast<Address>(std::malloc(1)), 1))) {
+  }
+}
+
 SharedMemory::SharedMemory() : executable_(open("/proc/self/exe", O_RDONLY | O_CLOEXEC)) {
   const auto add_object = [](dl_phdr_info* object, std::size_t /*size*/, void* self) {
     const bool is_vdso = std::bit_cast<Address>(object->dlpi_phdr) - getauxval(AT_SYSINFO_EHDR) < kPageBytes;
@@ -66,7 +78,7 @@ SharedMemory::SharedMemory() : executable_(open("/proc/self/exe", O_RDONLY | O_C
   std::error_code unreadable;
   const std::string own_path = std::filesystem::read_symlink("/proc/self/exe", unreadable);
   for (const Mapping& mapping : MappingsOf(getpid())) {
-    if (mapping.path == "[heap]") heap_.begin = std::min(heap_.begin, mapping.begin);
+    if (mapping.path == "[heap]") heap_.begin = mapping.begin;  // after SkipInHeap, the last of two
     const auto is_it = [&](Span span) { return span.begin == mapping.begin && span.end == mapping.end; };
     if (executable_ >= 0 && mapping.path == own_path && std::erase_if(constants_, is_it) > 0) code_.push_back(mapping);
   }

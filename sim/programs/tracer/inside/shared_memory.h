@@ -27,6 +27,9 @@ struct Span {
 // Joins those that are at most `gap` apart.
 std::vector<Span> Joined(std::vector<Span> spans, std::uint64_t gap);
 
+// If the heap ends within the span, malloc will serve all further requests from beyond it.
+void SkipInHeap(Span span);
+
 class SharedMemory {
  public:
   // Only looks where faultline lies.
