@@ -40,7 +40,8 @@ void PrepareTracers(int count, char** arguments) {
 
 absl::StatusOr<sim::Report> RunWithEitherTracer(const decltype(Protocol::run)& run, const Job& job) {
   if (HasObservers(job)) return run(job);
-  const auto relay = std::make_unique<Relay>(*job.plan);
+  const auto relay = std::make_unique<Relay>();
+  relay->plan = *job.plan;
   const auto pass_on = [&] {
     if (job.stop != nullptr) relay->stop = job.stop->load();
     if (job.extras.reached != nullptr) *job.extras.reached = relay->reached.load();

@@ -13,6 +13,8 @@
 namespace sim::programs::inside {
 
 struct Job {
+  explicit Job(const SharedMemory& shared) : memory(shared) {}
+
   // Null: this thread's programs run under ptrace.
   static Job* OfThisThread();
 
@@ -23,7 +25,7 @@ struct Job {
   Span guard_page{};  // below its stack
   Turn turn{};
   std::array<std::uint32_t, kChannels> processes_by_channel{1};  // the first is at home
-  std::string why_given_up{};
+  std::string why_given_up;
 };
 
 }  // namespace sim::programs::inside
