@@ -26,8 +26,8 @@ check_name() {
 }
 
 check_words() {
-  header "$1" | grep -Ev '^((Id|Breaks|Source|Hunts|Story|Harmless|Told|Sample): .*)?$' | while IFS= read -r line; do
-    echo "\"$line\" in the header: want Id, Breaks, Source, Hunts, Story, Harmless, Told or Sample, a colon, and one line"
+  header "$1" | grep -Ev '^((Id|Breaks|Source|Hunts|Story|Harmless|Told|Limit|Sample): .*)?$' | while IFS= read -r line; do
+    echo "\"$line\" in the header: want Id, Breaks, Source, Hunts, Story, Harmless, Told, Limit or Sample, a colon, and one line"
   done >"$planted/said"
   while IFS= read -r line; do reject "$1" "$line"; done <"$planted/said"
   twice=$(header "$1" | sed 's/:.*//; /^$/d' | LC_ALL=C sort | uniq -d)

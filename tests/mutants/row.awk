@@ -1,6 +1,6 @@
 # Turns a hunter's output for one mutant into one row of the table.
 #
-#   awk -v id=… -v title=… -v harmless=… -v told=… -v control=0|1 -f row.awk RESULT
+#   awk -v id=… -v title=… -v harmless=… -v told=… -v limit=… -v control=0|1 -f row.awk RESULT
 #
 # The row is preceded by a rank and a tab. Rank 0 needs work, 1 survives as expected, and 2 is killed.
 
@@ -56,11 +56,12 @@ function remark() {
   if (told != "" && !length_of["fail"]) return "WORK TO DO: no conversation detects the bug either"
   if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: add a harder scenario, a stricter invariant, or `Harmless:` with a reason"
   if (untold != "") return "WORK TO DO: the story lacks " untold ", although the verdict names that"
-  if (misjudged != "") return "WORK TO DO: the format of programs gives another verdict: " misjudged
+  if (misjudged != "" && limit == "") return "WORK TO DO: the format of programs gives another verdict: " misjudged
   rank = killed || told != "" ? 2 : 1
   if (control) return "no bug is planted: " length_of["pass"] " stories pass"
   if (harmless != "") return harmless
   if (told != "") return told
+  if (misjudged != "") return "the facts of a program miss it: " limit
   return killed < hunts ? "killed in " killed " of " hunts " hunts" : ""
 }
 

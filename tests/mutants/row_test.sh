@@ -8,12 +8,14 @@ survived() { echo 'hunt base=1 killed_by=nobody scenario=- runs=20000 seed=20000
 spoilt() { echo "story name=$1 outcome=fails what=line 3: want \"a b=c\""; }
 played() { echo "story name=$1 outcome=passes what="; }
 
-# row CONTROL HARMLESS [TOLD]: the row for the hunter's output on standard input
-row() { awk -v id=F01 -v title=bug -v control="$1" -v harmless="$2" -v told="${3-}" -f "$here/row.awk" | tr '\t' ' '; }
+# row CONTROL HARMLESS [TOLD [LIMIT]]: the row for the hunter's output on standard input
+row() {
+  awk -v id=F01 -v title=bug -v control="$1" -v harmless="$2" -v told="${3-}" -v limit="${4-}" -f "$here/row.awk" | tr '\t' ' '
+}
 
-# makes ROW CONTROL HARMLESS [TOLD]: expects exactly ROW, which begins with its rank
+# makes ROW CONTROL HARMLESS [TOLD [LIMIT]]: expects exactly ROW, which begins with its rank
 makes() {
-  got=$(row "$2" "$3" "${4-}")
+  got=$(row "$2" "$3" "${4-}" "${5-}")
   [ "$got" = "$1" ] || refuse "$1"
 }
 
@@ -45,6 +47,10 @@ survived | makes '1 | F01 | bug | nobody |  | more than 20000 | 60.0 |  | costs 
 
 { killed vote-once swarm 7 && echo 'proof base=1 lines=9 untold='; } | makes '2 | F01 | bug | vote-once | swarm | 7 | 1.5 |  |  |' 0 ''
 { killed vote-once swarm 7 && echo 'proof base=1 lines=9 untold=entry 7'; } | work 'the story lacks entry 7,' 0 ''
+
+misjudged() { killed vote-once swarm 7 && echo 'format base=1 agrees=no what=as a program nothing'; }
+misjudged | work 'the format of programs gives another verdict' 0 ''
+misjudged | makes '2 | F01 | bug | vote-once | swarm | 7 | 1.5 |  | the facts of a program miss it: no state |' 0 '' '' 'no state'
 
 survived | work 'add a harder scenario' 0 ''
 : | work 'the mutant was not hunted' 0 ''
