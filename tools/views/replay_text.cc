@@ -161,8 +161,10 @@ std::string ProgressText(const ReplayProgress& so_far) {
   using Stage = ReplayProgress::Stage;
   if (so_far.stage == Stage::kNearbySeeds)
     return "its failure is gone from this run; " + Grouped(so_far.runs) + " other seeds lack it too";
-  if (so_far.stage == Stage::kOtherSeeds)
-    return Grouped(so_far.runs) + " runs hold, " + Grouped(so_far.needed) + " are needed";
+  if (so_far.stage == Stage::kOtherSeeds) {
+    return Grouped(so_far.runs) + " runs hold" +
+           (so_far.runs < so_far.needed ? ", " + Grouped(so_far.needed) + " are needed" : "");
+  }
   return "repeating its search: " + Grouped(so_far.runs) + " of " + Count(so_far.needed, "run");
 }
 
