@@ -56,7 +56,8 @@ function remark() {
   if (told != "" && !length_of["fail"]) return "WORK TO DO: no conversation detects the bug either"
   if (!control && harmless == "" && told == "" && !killed) return "WORK TO DO: add a harder scenario, a stricter invariant, or `Harmless:` with a reason"
   if (untold != "") return "WORK TO DO: the story lacks " untold ", although the verdict names that"
-  if (misjudged != "" && limit == "") return "WORK TO DO: the format of programs gives another verdict: " misjudged
+  # A limit excuses silence, but never another violation or a refused fact.
+  if (misjudged != "" && (limit == "" || misjudged !~ /as a program : *$/)) return "WORK TO DO: the format of programs gives another verdict: " misjudged
   rank = killed || told != "" ? 2 : 1
   if (control) return "no bug is planted: " length_of["pass"] " stories pass"
   if (harmless != "") return harmless

@@ -19,9 +19,9 @@ makes() {
   [ "$got" = "$1" ] || refuse "$1"
 }
 
-# work BEGINNING CONTROL HARMLESS [TOLD]: expects a row of rank 0 whose remark starts with BEGINNING
+# work BEGINNING CONTROL HARMLESS [TOLD [LIMIT]]: expects a row of rank 0 whose remark starts with BEGINNING
 work() {
-  got=$(row "$2" "$3" "${4-}")
+  got=$(row "$2" "$3" "${4-}" "${5-}")
   case $got in
     '0 |'*"| WORK TO DO: $1"*) ;;
     *) refuse "work to do: $1" ;;
@@ -48,7 +48,9 @@ survived | makes '1 | F01 | bug | nobody |  | more than 20000 | 60.0 |  | costs 
 { killed vote-once swarm 7 && echo 'proof base=1 lines=9 untold='; } | makes '2 | F01 | bug | vote-once | swarm | 7 | 1.5 |  |  |' 0 ''
 { killed vote-once swarm 7 && echo 'proof base=1 lines=9 untold=entry 7'; } | work 'the story lacks entry 7,' 0 ''
 
-misjudged() { killed vote-once swarm 7 && echo 'format base=1 agrees=no what=as a program nothing'; }
+misjudged() { killed vote-once swarm 7 && echo "format base=1 agrees=no what=as a protocol vote-once, as a program ${1-: }"; }
+misjudged 'log-matching: n0 differs' | work 'the format of programs gives another verdict' 0 '' '' 'no state'
+misjudged ': n0 names an unknown node' | work 'the format of programs gives another verdict' 0 '' '' 'no state'
 misjudged | work 'the format of programs gives another verdict' 0 ''
 misjudged | makes '2 | F01 | bug | vote-once | swarm | 7 | 1.5 |  | the facts of a program miss it: no state |' 0 '' '' 'no state'
 
