@@ -11,6 +11,7 @@
 #include "tests/tools/found.h"
 #include "tools/experiments/difference.h"
 #include "tools/support/exit_code.h"
+#include "tools/views/replay_text.h"
 
 namespace tools::replay_test {
 namespace {
@@ -114,6 +115,13 @@ TEST(Replay, SaysFixedIfNoSeedIsViolated) {
   EXPECT_EQ(Faultline("replay --bisect --expect violated " + path).code, kUnexpected);
   EXPECT_THAT(Faultline("replay --expect violated " + path).out,
               HasSubstr("1 of them failed the check --expect violated"));
+}
+
+TEST(ReplayProgressText, NamesTheNeededRunsOnlyWhileSomeAreMissing) {
+  constexpr auto kStage = ReplayProgress::Stage::kOtherSeeds;
+  EXPECT_EQ(ProgressText({kStage, 6, 7}), "6 runs hold, 7 are needed");
+  EXPECT_EQ(ProgressText({kStage, 7, 7}), "7 runs hold");
+  EXPECT_EQ(ProgressText({kStage, 47, 7}), "47 runs hold");
 }
 
 }  // namespace
