@@ -333,10 +333,14 @@ bool FuzzSession::Goes() const {
   return options_.max_causes == 0 || causes_.size() < options_.max_causes;
 }
 
+// All jobs wait for the last run of a piece. So a piece of slow runs grows until that wait is a small part of it.
 std::uint64_t FuzzSession::Until() const {
+  constexpr std::chrono::duration<double> kTimeOfAPiece = std::chrono::seconds(30);
   const ShardProgress& share = results_.shares.front();
   const std::optional<std::uint64_t> per_job = DefaultBudgetsOf(plan_).runs_per_job;
-  const std::uint64_t runs = per_job ? *per_job * options_.jobs : kRunsOfAPiece;
+  const double pieces = std::max(1.0, (Clock::now() - began_) / kTimeOfAPiece);
+  const auto at_this_pace = static_cast<std::uint64_t>(static_cast<double>(results_.runs - runs_before_) / pieces);
+  const std::uint64_t runs = per_job ? std::max(*per_job * options_.jobs, at_this_pace) : kRunsOfAPiece;
   const std::uint64_t piece = share.Upcoming(runs - 1) + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }
