@@ -103,7 +103,7 @@ FileRef FileSystem::OpenExecutable(Call& call, int folder, std::string_view path
   if (!inode->is_regular() || inode->Denies(X_OK) != 0) throw Errno{EACCES};
   if (!inode->host_path.empty()) {
     state_->host.NoteOpened(*inode);
-    if (state_->host.Open(*inode) < 0) throw Errno{EACCES};
+    if (!state_->host.MayRead(*inode)) throw Errno{EACCES};
     state_->host.NoteExecuted(*inode);
   } else {
     state_->context.hardware.OnExecuted([&] { return inode->cache.Read({0, inode->size()}); });

@@ -70,7 +70,7 @@ InputUse Host::Use() const {
 Input& Host::InputAt(const std::string& path) {
   const auto [root, within] = Locate(path);
   if (const auto known = inputs_.find({root.name, path}); known != inputs_.end()) return known->second;
-  Input input{root.Find(within), Use()};
+  Input input{real_->Find(root, within), Use()};
   if (IsOfScenario(path)) input.file.modified = 0;  // each checkout has other times
   if (!input.file.exists() && ++absent_ > kMostAbsent) return unnoted_ = input;
   return inputs_[{root.name, path}] = std::move(input);
@@ -133,6 +133,7 @@ int Host::Open(const Inode& file) {
     input.file.is_forbidden = !descriptor && errno == EACCES;
     if (input.file.is_forbidden) return -EACCES;
     if (!descriptor) RealFailure("open " + file.host_contents);
+    real_->Keep(file, descriptor);
     opened_[place] = {file.host_contents, std::move(descriptor)};
   }
   for (; place > 0; --place) std::swap(opened_[place], opened_[place - 1]);
@@ -142,6 +143,8 @@ int Host::Open(const Inode& file) {
 std::string Host::Read(const Inode& file, Range range) {
   range = range.Within({0, file.host_size});
   if (range.empty()) return {};
+  if (const std::string* kept = real_->BytesOf(file))
+    return kept->substr(std::min<std::uint64_t>(range.begin, kept->size()), range.size());
   if (Open(file) < 0) RealFailure("open " + file.host_contents);
   return opened_.front().descriptor.Read(range);
 }

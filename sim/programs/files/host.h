@@ -9,9 +9,11 @@
 
 #include <array>
 #include <map>
+#include <memory>
 #include <string>
 
 #include "sim/programs/files/inode.h"
+#include "sim/programs/files/real_files.h"
 #include "sim/programs/machine.h"
 
 namespace sim::programs::files {
@@ -32,6 +34,7 @@ class Host {
 
   // A read-only descriptor, or -EACCES. Only the last few stay open.
   int Open(const Inode& file);
+  bool MayRead(const Inode& file) { return real_->BytesOf(file) != nullptr || Open(file) >= 0; }
   std::string Read(const Inode& file, Range range);
 
   // These mark the input if it holds code. Other files count too if a fix may change them: those beside the scenario,
@@ -62,6 +65,7 @@ class Host {
   const Context& context_;
   const MachinePlan& plan_;
   Root machine_, scenario_;
+  std::shared_ptr<RealFiles> real_ = RealFiles::OfThisThread();
   std::array<Opened, 8> opened_;  // the most recently used comes first
   Inputs inputs_;
   std::size_t absent_ = 0;  // of the inputs

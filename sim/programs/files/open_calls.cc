@@ -76,7 +76,7 @@ Result OpenExisting(Call& call, const InodeRef& inode, int flags) {
   if (S_ISFIFO(inode->mode)) return OpenNamedPipe(call, PipeOf(StateOf(call), inode), flags);
   if (inode->is_regular() && !inode->host_path.empty()) {
     StateOf(call).host.NoteOpened(*inode);
-    if (const int real = StateOf(call).host.Open(*inode); real < 0) return real;
+    if (!StateOf(call).host.MayRead(*inode)) return -EACCES;
   }
   if (writes) CopyUp(StateOf(call), *inode);
   const Result fd = InstallOpenFile(call, inode, flags);

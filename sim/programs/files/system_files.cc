@@ -167,7 +167,7 @@ std::string TextInRoot(State& state, const char* path) {
   if (!file->is_regular()) return "";
   if (file->host_size > kMostBytes) throw CannotRun(std::string(path) + " of the root has more than 16 MiB");
   state.host.NoteOpened(*file);
-  return state.host.Open(*file) < 0 ? "" : state.host.Read(*file, {0, file->host_size});
+  return state.host.MayRead(*file) ? state.host.Read(*file, {0, file->host_size}) : "";
 }
 
 // The root's accounts come first, so they win a lookup. A line of passwd(5) or group(5) begins with NAME:PASSWORD:ID.
