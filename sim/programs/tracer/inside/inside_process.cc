@@ -19,6 +19,9 @@ namespace {
 
 constexpr std::string_view kNeedsOurAddresses = "a program needs addresses at which faultline lies";
 
+// Ctrl-Z and debuggers stop only faultline's own process. The simulator visits it, so that it stops too.
+constexpr std::uint64_t kEntriesBetweenVisits = 1024;
+
 // The caller's bytes may exist only at home. So they pass through the stack, which every process has.
 using Buffer = std::array<char, 4 * kPageBytes>;
 
@@ -73,6 +76,7 @@ std::shared_ptr<InsideProcess> InsideProcess::Fork() {
 
 // The simulator's memory is forbidden by its key, and would be absent under ptrace. Keys do not stop a jump.
 Trap InsideProcess::Run(Registers& registers) {
+  if (++job_.entries % kEntriesBetweenVisits == 0) MoveHome();
   Trap trap = There(Enter, &registers);
   if (trap.signal == 0) job_.GiveUp("a program has registers that the processor refuses");
   if (IsReserved(Span::At(registers.general.rip, 1))) job_.GiveUp("a program has jumped into faultline");
