@@ -8,6 +8,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
+#include "tools/support/suggestion.h"
 
 namespace tools {
 namespace {
@@ -162,8 +163,8 @@ Argument& Command::AddAllowPrograms() {
     if (allowed) scenarios::AllowPrograms(true);
     return absl::OkStatus();
   });
-  // PrepareTracers has already acted on it.
-  Add("--ptrace", Variable<bool>(), "run programs under ptrace, and not with the faster tracer");
+  // PrepareTracers has already chosen the tracer.
+  Add("--ptrace", forces_ptrace, "run programs under ptrace, and not with the faster tracer");
   return Add("--allow-programs", allowed, "run the commands that a scenario or seed file names; this is no sandbox");
 }
 

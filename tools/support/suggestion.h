@@ -8,9 +8,13 @@
 
 namespace tools {
 
+// The user gave --ptrace.
+inline bool forces_ptrace = false;
+
 // "faultline replay". It passes on the user's permission, and never adds one that the user did not give.
 inline std::string Suggest(const std::string& command) {
-  return scenarios::ProgramName() + " " + command + (scenarios::ProgramsAreAllowed() ? " --allow-programs" : "");
+  return scenarios::ProgramName() + " " + command + (scenarios::ProgramsAreAllowed() ? " --allow-programs" : "") +
+         (forces_ptrace ? " --ptrace" : "");
 }
 
 }  // namespace tools
