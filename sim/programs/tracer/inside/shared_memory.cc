@@ -33,6 +33,7 @@ Address EndOfHeap() { return std::bit_cast<Address>(sbrk(0)); }
 
 // Makes malloc serve all threads from the heap of brk(2), and never give memory back (mallopt(3)).
 bool GrowHeapTo(Address end) {
+  mallopt(M_PERTURB, 0);  // with MALLOC_PERTURB_, which `meson test` sets, malloc would fill all these blocks
   mallopt(M_MMAP_MAX, 0);
   mallopt(M_TRIM_THRESHOLD, -1);
   std::array<void* volatile, kHeapSteps + 1> blocks{};
