@@ -56,6 +56,18 @@ TEST(NameSpace, NoWayOfWritingChangesARealFolder) {
   EXPECT_EQ(FileMachine(real.AsScenario()).Read("/scenario/file"), "real");
 }
 
+TEST(NameSpace, TheMachinesOfARunSeeTheSameSmallFileAndTheNextRunSeesAnEdit) {
+  const RealFolder real;
+  real.Add("file");
+  {
+    FileMachine first(real.AsScenario());
+    EXPECT_EQ(first.Read("/scenario/file"), "real");
+    std::ofstream(real.path + "/file") << "edited";
+    EXPECT_EQ(FileMachine(real.AsScenario()).Read("/scenario/file"), "real");
+  }
+  EXPECT_EQ(FileMachine(real.AsScenario()).Read("/scenario/file"), "edited");
+}
+
 TEST(NameSpace, AVolumeOverARealFolderLeavesItAlone) {
   const RealFolder real;
   real.Add("file");

@@ -40,3 +40,37 @@ grep 'ptrace repeats a run' crash.why
 echo "cluster { programs { nodes: 1 command: 'sleep 100' } } run { duration: '1s' }" >sleep.txtpb
 "$program" fuzz sleep.txtpb --allow-programs --runs 4 --jobs 2 --recheck 100% --corpus found 2>recheck.why || true
 test "$(grep -c 'ptrace repeats a run' recheck.why)" -eq 4
+
+# The user's settings of malloc do not make faultline fill its large heap.
+MALLOC_PERTURB_=7 python3 -c '
+import resource, subprocess, sys
+subprocess.run([sys.argv[1], "run", "--", "true"], check=True)
+assert resource.getrusage(resource.RUSAGE_CHILDREN).ru_maxrss < 1 << 20  # KiB' "$program"
+
+# A suggested command keeps the option.
+"$program" fuzz --ptrace --runs 1 --no-shrink --corpus crashes -- "$guests/crasher" WriteToNull >report || true
+grep 'replay.* --ptrace' report
+
+# soon COMMAND…: repeats the command until it succeeds.
+soon() {
+  for _ in $(seq 600); do
+    if "$@"; then return; fi
+    sleep 0.1
+  done
+  return 1
+}
+# These read the processor ticks and the state of the program (proc_pid_stat(5)).
+is_busy() {
+  child=$(cat /proc/"$faultline"/task/*/children | tr -d ' ')
+  [ -n "$child" ] && [ "$(awk '{ print $14 + $15 }' "/proc/$child/stat")" -gt 50 ]
+}
+sleeps() { [ "$(awk '{ print $3 }' "/proc/$child/stat")" = S ]; }
+
+# When faultline is stopped, as by Ctrl-Z, so is a program whose calls need nothing of faultline's own process.
+echo "cluster { programs { nodes: 1 command: 'dd if=/dev/zero of=/dev/null bs=1' } } run { duration: '1h' }" >busy.txtpb
+"$program" run busy.txtpb --allow-programs &
+faultline=$!
+trap 'kill -KILL $faultline; rm -rf "$work"' EXIT
+soon is_busy
+kill -STOP $faultline
+soon sleeps
