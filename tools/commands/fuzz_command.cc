@@ -340,7 +340,8 @@ std::uint64_t FuzzSession::Until() const {
   const std::optional<std::uint64_t> per_job = DefaultBudgetsOf(plan_).runs_per_job;
   const double pieces = std::max(1.0, (Clock::now() - began_) / kTimeOfAPiece);
   const auto at_this_pace = static_cast<std::uint64_t>(static_cast<double>(results_.runs - runs_before_) / pieces);
-  const std::uint64_t runs = per_job ? std::max(*per_job * options_.jobs, at_this_pace) : kRunsOfAPiece;
+  const std::uint64_t most = kRunsOfAPiece * options_.jobs;  // their reports wait in memory
+  const std::uint64_t runs = per_job ? std::max(*per_job * options_.jobs, std::min(at_this_pace, most)) : kRunsOfAPiece;
   const std::uint64_t piece = share.Upcoming(runs - 1) + 1;
   return options_.runs ? std::min(piece, *options_.runs) : piece;
 }
