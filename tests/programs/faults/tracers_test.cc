@@ -78,6 +78,13 @@ TEST_F(Tracers, ItGivesUpIfAProgramWantsTheSimulatorsAddresses) {
   EXPECT_EQ(variable, 'v');
 }
 
+TEST_F(Tracers, ItGivesUpIfAProgramNeedsTheMappingsThatTheSimulatorTakes) {
+  std::uint64_t most = 0;
+  std::ifstream("/proc/sys/vm/max_map_count") >> most;
+  if (most > 1 << 18) GTEST_SKIP() << "vm.max_map_count is " << most << ", which takes too long to reach";
+  EXPECT_EQ(WhyItGivesUp(Rogue("map-all")), "a program has reached vm.max_map_count");
+}
+
 TEST_F(Tracers, AJumpToTheTracersOwnCallOpensNoRealSocket) {
   constexpr Address kLengthOfMove = 5;
   EXPECT_EQ(WhyItGivesUp(Rogue("socket", inside::SignalRestorer() + kLengthOfMove)),

@@ -43,6 +43,14 @@ void Protect() { SAY(mprotect(target, kPage, PROT_NONE)); }
 // All addresses between its own heap and its own libraries.
 void UnmapAll() { SAY(syscall(SYS_munmap, 0x5564'0000'0000, 0x7FF0'0000'0000 - 0x5564'0000'0000)); }
 
+// Each gets other rights than its neighbour, so that they stay apart.
+void MapUntilRefused() {
+  int count = 0;
+  while (mmap(nullptr, kPage, count % 2 == 0 ? PROT_READ : PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0) != MAP_FAILED)
+    ++count;
+  SAY(count);
+}
+
 void PassToCalls() {
   std::array<int, 2> ends{};
   SAY(pipe(ends.data()));
@@ -147,6 +155,7 @@ int main(int count, char** arguments) {
                                                {"unmap", Unmap},
                                                {"protect", Protect},
                                                {"unmap-all", UnmapAll},
+                                               {"map-all", MapUntilRefused},
                                                {"calls", PassToCalls},
                                                {"socket", OpenSocketThere},
                                                {"alignment", CallWithAlignmentCheck},

@@ -7,6 +7,7 @@
 #include <algorithm>
 #include <array>
 #include <bit>
+#include <fstream>
 #include <utility>
 
 #include "protocols/core/check.h"
@@ -24,6 +25,13 @@ constexpr std::uint64_t kEntriesBetweenVisits = 1024;
 
 // The caller's bytes may exist only at home. So they pass through the stack, which every process has.
 using Buffer = std::array<char, 4 * kPageBytes>;
+
+// The simulator's mappings count towards this limit (proc_sys_vm(5)). mremap(2) needs a few more to be free.
+bool IsAtLimitOfMappings(pid_t process) {
+  constexpr std::size_t kSpare = 8;
+  std::size_t most = 0;
+  return std::ifstream("/proc/sys/vm/max_map_count") >> most && MappingsOf(process).size() + kSpare >= most;
+}
 
 }  // namespace
 
@@ -121,6 +129,7 @@ void InsideProcess::AvoidAddressesOf(std::uint64_t number, const Arguments& argu
 Result InsideProcess::Call(std::uint64_t number, const Arguments& arguments) {
   AvoidAddressesOf(number, arguments);
   const Result result = There(CallIn, number, arguments);
+  if (result == -ENOMEM && IsAtLimitOfMappings(id())) job_.GiveUp("a program has reached vm.max_map_count");
   const auto address = static_cast<Address>(result);
   const bool was_chosen =
       (number == SYS_mmap && (arguments[3] & MAP_32BIT) == 0) || (number == SYS_mremap && address != arguments[4]);
