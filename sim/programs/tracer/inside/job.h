@@ -25,7 +25,7 @@ struct Job {
   Span guard_page{};  // below its stack
   Turn turn{};
   std::array<std::uint32_t, kChannels> processes_by_channel{1};  // the first is at home
-  std::uint64_t entries = 0;  // into programs
+  std::uint64_t entries = 0;                                     // into programs
   std::string why_given_up;
 };
 
