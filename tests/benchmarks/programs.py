@@ -17,7 +17,7 @@ import tempfile
 from pathlib import Path
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "docs/examples"
-FIRST_SEEDS = (101, 201)
+FIRST_SEEDS = (101, 201, 301, 401)
 
 # The runs of a turn, and the arguments of `fuzz`.
 JOBS = {
