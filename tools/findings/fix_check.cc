@@ -238,7 +238,8 @@ class Checker {
     trial.makes_failed_check = !OmitsFailedCheck(*report, recorded_);
     if (!report->violation) trial.tests = sim::programs::ReportOf(*report).tests;
     if (failure && (trial.recurs || !failure->is_known_gap)) trial.violation = {report->seed, *failure};
-    trial.is_new_failure = trial.violation && !IsAmongOthers(rate_, *failure);
+    // A file without a rate does not say which other bugs it met. Released ones have always passed beside those.
+    trial.is_new_failure = trial.violation && rate_.runs() > 0 && !IsAmongOthers(rate_, *failure);
     return trial;
   }
 

@@ -3,7 +3,7 @@
 // It runs the following seeds until enough of them have held (recurrence.h). A run counts only if it tested the
 // invariant: its faults began, the nodes did useful work, and the invariant was decided. A shrunk file often ends
 // before that, because its violation ended it. Such a seed runs again in the extended form, with a longer storm and
-// with requests throughout. One run with a failure that the file did not have is enough to deny the fix.
+// with requests throughout. One run with a failure that the file's rate does not list is enough to deny the fix.
 #pragma once
 
 #include <cstdint>

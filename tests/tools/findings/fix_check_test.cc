@@ -88,6 +88,9 @@ TEST_F(CheckOfFix, TradingOneViolationForAnotherIsNoFix) {
   for (int seed = 1; seed < 100 && Recorded(traded, "")->expected().verdict() == "violated"; ++seed)
     traded.set_seed(std::to_string(seed));
   EXPECT_THAT(Replay(2, traded), ContainsRegex("UNDECIDED .* another failure shows in"));
+
+  traded.clear_rate();  // then the file does not say whether that failure is new
+  EXPECT_THAT(Replay(0, traded), ContainsRegex("FIXED .* another failure"));
 }
 
 TEST_F(CheckOfFix, ASlowerElectionFixesNothing) {
