@@ -36,10 +36,19 @@ case $2 in
     for file in "$example"/defects/*.seed; do
       defect=$(basename "$file" .seed)
       wants 0 REPRODUCED "$unmodified" replay "$file"
-      case $defect in # these runs go on to a commit that own-term-commit rejects
+      also='' sibling=''
+      case $defect in
+        # These runs go on to a commit that own-term-commit rejects.
         demoted-abstains | late-ack | late-configuration | pre-vote-deadlock | restart-configuration) also=,old-term-commit ;;
-        *) also= ;;
+        # With other seeds, the same fault leads to another defect that breaks the same invariant.
+        election-write-fails) sibling=truncate-twice ;;
+        follower-write-fails) sibling=leader-write-fails ;;
+        leader-write-fails) sibling=follower-write-fails ;;
       esac
+      if [ -n "$sibling" ]; then
+        wants 1 'by another path' env LIBRAFT_CORRECT="$defect" "$corrected" replay "$file" --expect holds
+        also=,$sibling
+      fi
       wants 0 FIXED env LIBRAFT_CORRECT="$defect$also" "$corrected" replay "$file" --expect holds
       wants 0 '' env LIBRAFT_CORRECT="all,-$defect" "$corrected" replay "$file" --expect violated
       # The defect also shows when the library gets every tick.
