@@ -33,7 +33,9 @@ struct Relay {
 void PrepareTracers(int count, char** arguments) {
   const std::span all(arguments, static_cast<std::size_t>(count));
   const std::span own(all.begin(), std::ranges::find(all, std::string_view("--")));
-  const auto has = [own](std::string_view word) { return std::ranges::find(own, word) != own.end(); };
+  const auto has = [own](std::string_view word) {  // a flag may have a value, as in --ptrace=true
+    return std::ranges::any_of(own, [word](std::string_view one) { return one.substr(0, one.find('=')) == word; });
+  };
   const bool runs_programs = own.size() < all.size() || has("--allow-programs") || has("doctor");
   if (runs_programs && !has("--ptrace")) sim::programs::PrepareInside(arguments);
 }

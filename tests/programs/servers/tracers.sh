@@ -13,6 +13,7 @@ cd "$work"
 export FAULTLINE_PRINT_TRACER=1
 
 "$program" doctor --ptrace | grep '^tracer  *ptrace, since faultline has the option --ptrace'
+"$program" doctor --ptrace=true | grep '^tracer  *ptrace, since faultline has the option --ptrace'
 "$rogue" refuse "$program" doctor | grep '^tracer  *ptrace, since the kernel refuses syscall user dispatch'
 
 # digest NAME COMMAND…: keeps the digest in NAME, and the reasons for ptrace in NAME.why.
