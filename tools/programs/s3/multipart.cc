@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
+#include "protocols/core/hex.h"
 #include "tools/programs/s3/digests.h"
 #include "tools/programs/s3/operations.h"
 #include "tools/programs/s3/text.h"
@@ -30,7 +31,7 @@ Object JoinParts(const std::vector<const Object*>& parts, const Upload& upload) 
   std::string data, digests;
   for (const Object* part : parts) {
     data += *part->data;
-    digests += absl::HexStringToBytes(part->etag);
+    digests += core::DecodeHex(part->etag).value();
   }
   return {std::make_shared<const std::string>(std::move(data)),
           absl::BytesToHexString(Md5(digests)) + "-" + std::to_string(parts.size()), upload.fields, upload.begun};
