@@ -23,7 +23,8 @@ TEST(Readers, ARunWithoutThemSaysNothingOfThem) {
 }
 
 TEST(Readers, ALaggingCopyGivesShortAnswersThatBreakOnlyAStatedPromise) {
-  for (const char* protocol : {"raft", "multi_paxos", "zab", "gossip", "causal_broadcast"}) {
+  for (const char* protocol :
+       {"raft", "multi_paxos", "zab", "gossip", "causal_broadcast", "virtual_synchrony", "async_replication"}) {
     const std::string run = std::string("run region_cut --set traces.readers.traces=100 --protocol ") + protocol;
     EXPECT_THAT(Said(0, run), HasSubstr("lacked an acknowledged span, the last at"));
     EXPECT_THAT(Said(1, run + " --set 'traces.readers.promise=at once'"), HasSubstr("VIOLATED  timely-answers"));
