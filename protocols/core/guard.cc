@@ -46,6 +46,7 @@ using CrashText = std::array<char, 512>;
 struct GuardedCall {
   Guarded what;
   const void* caller;
+  int uncaught_before;  // an exception whose unwinding was cut off by a jump counts as uncaught for good
   sigjmp_buf back;
 };
 
@@ -215,7 +216,7 @@ void CatchSignals() {
 
 [[gnu::noinline]] std::optional<Crash> Guard(Guarded what, absl::FunctionRef<void()> call) {
   PrepareThread();
-  GuardedCall here{what, __builtin_return_address(0), {}};
+  GuardedCall here{what, __builtin_return_address(0), std::uncaught_exceptions(), {}};
   if (what == Guarded::kHandlers) running = {};
   running.ticks = 0;
   guarded.noted.front() = '\0';
@@ -280,7 +281,7 @@ void BeforeThrow() {
 
 // Here no lock is held, and an exception frees the memory that the handler's local variables have gathered.
 void BeforeAllocation() {
-  if (!InGuardedHandler() || std::uncaught_exceptions() > 0) return;
+  if (!InGuardedHandler() || std::uncaught_exceptions() > guarded.call->uncaught_before) return;
   const bool overflows = IsNearStackEnd(__builtin_frame_address(0));
   if (!overflows && guarded.watchdog.overdue() == 0) return;
   Note(overflows ? kOverflow : kEndless, overflows ? CrashKind::kOverflow : CrashKind::kEndless);
