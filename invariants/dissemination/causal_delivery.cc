@@ -35,8 +35,9 @@ struct CausalDelivery {
     Counts& counts = executed[node];
     std::uint64_t& last = counts[f.name.node];
     if (f.name.number != last + 1) {
-      return Ruling::Broken(core::Text(node) + " executes " + Name(f.name) + " after update " + std::to_string(last) +
-                            " of the same writer");
+      const std::string place = last == 0 ? " as the first update of its writer"
+                                          : " after " + Name({f.name.node, last}) + " of the same writer";
+      return Ruling::Broken(core::Text(node) + " executes " + Name(f.name) + place);
     }
     last = f.name.number;
     const auto known = causes.find(f.name);
