@@ -57,6 +57,7 @@ const std::map<std::string, Excuse> kHarmless = {
     {"early Pong", {"never waits for a sync: it reports receipt, not durability", true}},
     {"early Export", {"an application writes no records, so its exports never wait for a sync", true}},
     {"early Call", {"an application writes no records, so its calls never wait for a sync", true}},
+    {"early TraceQuery", {"an application writes no records, so its queries never wait for a sync", true}},
     {"zab early Propose", {"only retransmissions wait for a sync; the leader counts its own copy after LOGGED"}},
     // Messages that promise nothing.
     {"early Propose", {"forwards a client's request and promises nothing"}},
@@ -99,6 +100,7 @@ const std::map<std::string, Excuse> kHarmless = {
      {"other nodes have confirmed the leadership, and the requester waits until it has applied the index"}},
     {"early Synced",
      {"other nodes have confirmed the leadership, and the requester waits until it has applied the index"}},
+    {"early TraceAnswer", {"an answer holds only committed spans, which a majority has on disk"}},
     {"early SnapshotDue",
      {"a checkpoint follows the records that it summarises, so it cannot survive a crash without them"}},
     // Mutants that only cost time or space.
@@ -176,6 +178,7 @@ const Family kZab{"zab",
 const Family kCollector{
     "collector", "raft", {"collectors", "lost_collectors", "patient_exporters", "left_behind_collectors"}};
 const Family kTiers{"tiers", "raft", {"assemblers", "ring_rebalance"}};
+const Family kReaders{"readers", "raft", {"queried_collectors"}};
 const Family kGossip{"gossip", "gossip", {"small_batches", "digests_first", "lost_writers", "standing_clocks"}};
 const Family kCausalBroadcast{
     "causal_broadcast", "causal_broadcast", {"small_batches", "lost_writers", "standing_clocks"}};
@@ -234,6 +237,7 @@ std::vector<Mutant> AllMutants() {
     if (mutant.name.find(" Tier") != std::string::npos || mutant.name.ends_with("DecisionsLogged") ||
         mutant.name.ends_with("QueuesEmptied"))
       mutant.family = kTiers;
+    if (mutant.name.ends_with("TraceQuery") || mutant.name.ends_with("TraceAnswer")) mutant.family = kReaders;
   }
   return mutants;
 }
