@@ -93,6 +93,8 @@ inline constexpr std::size_t kNamedValues = 32;
 using EnumNames = std::array<std::string_view, kNamedValues>;
 template <class E, std::size_t... kValue>
 constexpr EnumNames NamesOf(std::index_sequence<kValue...>) {
+  // Within a class template, clang knows an enumeration's names only after some name was looked up in it.
+  static_cast<void>(requires { E::kAnyName; });
   return {EnumeratorName<E, static_cast<E>(kValue)>()...};
 }
 template <class E>

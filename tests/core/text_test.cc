@@ -115,5 +115,13 @@ TEST(Text, TypeNamesLeaveOutNamespacesAndArguments) {
   EXPECT_EQ(TypeName<Colour>(), "Colour");
 }
 
+template <class Machine>
+struct Waiter {
+  enum class Timer : std::uint8_t { kElection };
+};
+
+// No expression may name the enumerator: that alone would make clang instantiate it.
+TEST(Text, NamesAnEnumeratorOfAClassTemplateBeforeItsFirstUse) { EXPECT_EQ(Text(Waiter<int>::Timer{}), "Election"); }
+
 }  // namespace
 }  // namespace core::text_test
