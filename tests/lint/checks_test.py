@@ -20,6 +20,7 @@ class Tree(unittest.TestCase):
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith(("GIT_", "CI_"))}
         self.environment["PATH"] = f"{self.root}/bin:{os.environ['PATH']}"
         self.write("tests/lint/old_files.txt", "HEAD\nsim/moved.cc sim/old.cc\nold.sh\nold.js\n")
+        self.write("tests/lint/tidy_passed.txt", "HEAD\n")
         shutil.copy(ROOT / ".clang-tidy", self.root)
 
     def write(self, name: str, text: str) -> None:
@@ -52,6 +53,18 @@ class Tidy(Tree):
         self.expect(self.command, 0, "1 of 1 files")
         self.write("sim/moved.cc", FINDING + "typedef int Other;\n")
         self.expect(self.command, 1, "moved.cc:2: use", "2 of 2 files, 1 findings")
+
+    def test_only_files_changed_since_the_recorded_commit_are_checked(self) -> None:
+        self.write("sim/a.cc", FINDING)
+        self.write("sim/b.cc", "int clean;\n")
+        self.expect(["sh", "-c", "git init && git add . && git -c user.name=a -c user.email=a commit -m a"], 0)
+        self.expect(self.command, 0, "SKIPPED: 2 files that have not changed", "0 of 0 files")
+        self.expect([*self.command, "--all"], 1, "a.cc:1: use", "2 of 2 files")
+        self.write("sim/b.cc", FINDING)
+        self.write("sim/c.cc", "typedef int Other;\n")
+        self.expect(self.command, 1, "b.cc:1: use", "c.cc:1: use", "2 of 2 files, 2 findings")
+        self.write(".clang-tidy", (ROOT / ".clang-tidy").read_text() + "# another check\n")
+        self.expect(self.command, 1, "a.cc:1: use", "3 of 3 files")
 
     def test_checks_of_the_main_file_see_every_source(self) -> None:
         self.write("sim/a.cc", "namespace n { struct S {}; }\nusing n::S;\nnamespace alias = n;\n")

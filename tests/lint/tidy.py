@@ -4,6 +4,8 @@ Most of clang-tidy's time goes to shared headers, so the sources of a library ar
 concatenated and not included, because the static analyser and some checks see only the main file. A marker with a known
 finding follows each file, and the file counts as checked only if clang-tidy reports that marker.
 
+Only the files that have changed since the commit in tidy_passed.txt are checked, unless --all is given.
+
 The output for a unit is cached, for all checkouts. Its key covers the unit's text, every file that it includes, the
 options, the configuration and the version of clang-tidy.
 """
@@ -27,12 +29,13 @@ import new_code
 TIDY = "clang-tidy-22"  # earlier versions also examine system headers, which takes half as long again
 # The analyser's default of 225,000 steps for each function would take most of the time.
 FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "-Xclang", "max-nodes=3000",
-         "-DFAULTLINE_EXACT_INCLUDES", '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"',
+         '-DHUNTED_PROTOCOL="raft"', '-DFAULTLINE_RELEASE="0"',
          '-DSOURCE_PATH=""', '-DBUILD_PATH=""', '-DPROGRAM_PATH=""']
 # With its heap in huge pages, clang-tidy takes a tenth less time.
 ENVIRONMENT = {"GLIBC_TUNABLES": f"glibc.malloc.hugetlb=1:glibc.malloc.top_pad={64 << 20}", **os.environ}
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):\d+: (warning|error): (.*)$", re.MULTILINE)
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "faultline-tidy")
+PASSED = Path("tests/lint/tidy_passed.txt")
 UNIT = "unit.cc"
 MARKER = 0  # stands for a line number
 
@@ -155,12 +158,30 @@ def unused_using_declarations(path: str) -> set[Finding]:
             if (match := re.fullmatch(r"using [a-z0-9_:]*::(\w+);", line)) and words.count(match[1]) == 1}
 
 
+def changed_files() -> set[str] | None:
+    """Returns None if every file must be checked: git cannot read the recorded commit, or the checks have changed."""
+    commit = PASSED.read_text().split()[-1]
+    if new_code.git_object(commit) is None:
+        return None
+    commands = [["diff", "-z", "--name-only", "--relative", commit],
+                ["ls-files", "-z", "--others", "--exclude-standard"]]
+    changed = {name for words in commands
+               for name in subprocess.check_output(["git", *words], text=True).split("\0")}
+    return None if ".clang-tidy" in changed else changed
+
+
 def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("build", help="a build folder with the generated headers")
     parser.add_argument("prefix", nargs="*", default=[""], help="check only the paths that begin with one of these")
+    parser.add_argument("--all", action="store_true", help="also check the files that have not changed")
     arguments = parser.parse_args()
-    new = {path: lines for path, lines in new_code.new_cpp_lines().items() if path.startswith(tuple(arguments.prefix))}
+    every = {path: lines for path, lines in new_code.new_cpp_lines().items()
+             if path.startswith(tuple(arguments.prefix))}
+    changed = None if arguments.all else changed_files()
+    new = {path: lines for path, lines in every.items() if changed is None or path in changed}
+    if len(new) < len(every):
+        print(f"SKIPPED: {len(every) - len(new)} files that have not changed since the commit in {PASSED}")
     units = defaultdict(list)
     for path in new:
         units[unit_of(path)].append(path)
@@ -179,7 +200,7 @@ def main() -> int:
     for path in sorted(unchecked):
         print(f"{path}: NOT CHECKED")
     print(f"clang-tidy: checked {len(new) - len(unchecked)} of {len(new)} files, {len(problems)} findings")
-    return 1 if problems or unchecked or not new else 0
+    return 1 if problems or unchecked or not every else 0
 
 
 if __name__ == "__main__":
