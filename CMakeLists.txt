@@ -98,7 +98,6 @@ if(FAULTLINE_PROFILE)
   add_compile_options(-fprofile-prefix-path=${PROJECT_BINARY_DIR})
 endif()
 include_directories(${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-add_compile_definitions(FAULTLINE_EXACT_INCLUDES)  # see protocols/core/facts.h
 
 if(NOT PROJECT_IS_TOP_LEVEL)
   set(CMAKE_FIND_PACKAGE_TARGETS_GLOBAL ON)  # the parent project must link our dependencies too
@@ -238,7 +237,6 @@ add_executable(faultline $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:f
 target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols faultline_consistency
   faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
 
-include(tools/cmake/moved_headers.cmake)
 include(tools/cmake/program.cmake)
 faultline_reads_zstd(faultline)
 if(NOT FAULTLINE_ZSTD_LIBRARY)

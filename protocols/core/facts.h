@@ -22,14 +22,6 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 
-// Users' code may expect these subjects here, as released. Only faultline's own build defines the macro.
-#ifndef FAULTLINE_EXACT_INCLUDES
-#include "protocols/core/facts/clock_facts.h"
-#include "protocols/core/facts/member_facts.h"
-#include "protocols/core/facts/paxos_facts.h"
-#include "protocols/core/facts/zab_facts.h"
-#endif
-
 namespace facts {
 
 using core::Epoch;

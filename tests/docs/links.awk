@@ -13,14 +13,10 @@ BEGIN {
 
 $1 == "f" || $1 == "d" { exists[substr($0, 3)] }
 # The files of an earlier release stay as they were.
-$1 == "f" && $2 !~ /^tests\/released\/.*\// { files[++file_count] = substr($0, 3) }
+$1 == "f" && $2 !~ /^tests\/stored\/.*\// { files[++file_count] = substr($0, 3) }
 
 END {
   has_sources = "tools" in exists
-  # The changelog may name the former path of a header.
-  while ((getline moved <"tools/cmake/moved_headers.cmake") > 0) {
-    for (i = split(moved, paths, /[ ()"=]+/); i > 0; --i) allowed["CHANGELOG.md", paths[i]]
-  }
   for (i = 1; i <= file_count; ++i) {
     if (files[i] ~ /\.md$/) read_page(files[i])
     else if (has_sources && files[i] ~ source_file) read_source(files[i])

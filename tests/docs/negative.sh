@@ -11,8 +11,7 @@ status=0
 # plant FILE TEXT. In TEXT, `.MD` stands for the suffix of a page, which keeps links.sh from rejecting this script.
 plant() {
   rm -rf "$tree"
-  mkdir -p "$tree/docs" "$tree/tools/cmake"
-  echo 'moved(tools/old.h tools/a.h)' >"$tree/tools/cmake/moved_headers.cmake"
+  mkdir -p "$tree/docs" "$tree/tools"
   touch "$tree/README.md" "$tree/tools/a.h" "$work/outside.md"
   printf '# Run `--it`\n# Twice\n# Twice\n```sh\n# comment\n```\n' \
     >"$tree/docs/a.md"
@@ -36,7 +35,6 @@ rejects() { plant "$2" "$3" && fails "$4" "$1" "$tree"; }
 accepts links README.md '[a](docs/a.MD#run---it) [b](docs/a.MD#twice-1) [c](docs/) [d](https://example.org) `f[0](x)`'
 accepts links README.md '`tools/a.h` `tools/*.cc` `tools/NAME.h` `tools/<name>/b.h`'
 accepts links tools/a.h '// See docs/a.MD, or any docs/NAME.MD.'
-accepts links CHANGELOG.md '`tools/old.h`'
 rejects links README.md '`tools/old.h`' 'no such file: tools/old.h'
 rejects links README.md '[a](docs/a.MD) [`b`](docs/b.MD)' 'dead link: docs/b'
 rejects links README.md '![a](a.png)' 'dead link: a.png'

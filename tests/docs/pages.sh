@@ -16,7 +16,7 @@ pages() {
 
 # The files of an earlier release stay as they were.
 # shellcheck disable=SC2016  # an awk program
-pages ! -path './tests/released/*/*' -exec awk '
+pages ! -path './tests/stored/*/*' -exec awk '
   function fail(message) { print FILENAME ":" FNR ": " message; failed = 1 }
   function end_table() { if (first_row) { print first_row ": the row is not part of a table"; failed = 1 } first_row = "" }
   function end_page() { if (fence) { print fence ": the block is not closed"; failed = 1 } fence = language = ""; end_table() }

@@ -8,8 +8,8 @@
 set -eu
 cd "$1"
 
-# The examples in docs/ and the files in tests/released are separate projects.
-find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/released/*' | LC_ALL=C sort | xargs awk '
+# The examples in docs/ and the files in tests/stored are separate projects.
+find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/stored/*' | LC_ALL=C sort | xargs awk '
 BEGIN {
   # For each folder, the folders and libraries that it may include besides itself. Lower layers come first.
   may["protocols/core"] = "absl"

@@ -11,7 +11,7 @@ from pathlib import Path
 
 OLD_FILES = Path("tests/lint/old_files.txt")
 # Build products, and the files that earlier releases left, which must never change.
-IGNORED = re.compile(r"build|\.cache|\.git|(.*/)?node_modules|tests/released/(example|[0-9a-f]{7,})"
+IGNORED = re.compile(r"build|\.cache|\.git|(.*/)?node_modules|tests/stored/[0-9a-f]{7,}"
                      r"|scenarios/programs/released")
 SUFFIXES = {"c++": (".cc", ".cpp", ".cxx", ".h", ".hpp"), "shell": (".sh", ".bash"), "python": (".py",),
             "javascript": (".js", ".mjs", ".cjs")}

@@ -14,7 +14,7 @@ export LC_ALL=C
 
 # Files of an earlier release stay as they were. prose.awk quotes the rejected words.
 counts() {
-  find ./*.md CMakeLists.txt .ci docs invariants protocols scenarios sim tests tools -path tests/released -prune -o -type f \
+  find ./*.md CMakeLists.txt .ci docs invariants protocols scenarios sim tests tools -path tests/stored -prune -o -type f \
     \( -name '*.md' -o -name '*.h' -o -name '*.cc' -o -name '*.proto' -o -name '*.js' -o -name '*.txtpb' -o -name '*.txt' \
     -o -name '*.patch' -o -name '*.sh' -o -name '*.awk' -o -name '*.py' -o -name '*.cmake' -o ! -name '*.*' \) \
     ! -name prose.awk -print 2>/dev/null | sed 's,^\./,,' | sort | xargs -r awk -f "$here/prose.awk" |

@@ -1,21 +1,12 @@
-# Installs the headers of the releases, those for authors (docs/compatibility.md), and all that they include. The others
-# are internal. ROOTS has the source folder and the build folder, and TO is the folder for headers.
+# Installs the headers for authors (docs/compatibility.md), and all that they include. The others are internal.
+# ROOTS has the source folder and the build folder, and TO is the folder for headers.
 cmake_minimum_required(VERSION 3.25)
 list(GET ROOTS 0 source)
-set(wanted invariants/invariant.h tools/bind.h tools/bind_backend.h tools/conformance/suite.h tools/rapidcheck.h
-  tools/runtime/driver.h tools/runtime/json_api.h)  # faultline_server includes the last two
+set(wanted invariants/examples.h invariants/invariant.h tools/bind.h tools/bind_backend.h tools/conformance/suite.h
+  tools/rapidcheck.h tools/runtime/driver.h tools/runtime/json_api.h)  # faultline_server includes the last two
 file(GLOB found RELATIVE ${source} ${source}/protocols/core/*.h ${source}/protocols/core/facts/*.h
   ${source}/protocols/foreign/*.h)
 list(APPEND wanted ${found})
-file(GLOB releases ${source}/tests/released/names/*.txt)
-if(NOT releases)
-  message(FATAL_ERROR "tests/released/names, which lists the released headers, is missing")
-endif()
-foreach(release ${releases})
-  file(STRINGS ${release} lines REGEX "^ header ")
-  string(REGEX MATCHALL "[a-z_0-9/.]+\\.h" found "${lines}")
-  list(APPEND wanted ${found})
-endforeach()
 
 cmake_path(ABSOLUTE_PATH TO BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}")
 while(wanted)

@@ -211,7 +211,7 @@ TEST_F(FirstScenario, AMissingSpanIsFoundInTimeAndShrinksToItsCause) {
 }
 
 TEST_F(FirstScenario, AFaultThatOnlyTheShrunkLoadNeedsIsNotNecessary) {
-  const std::string seed = FAULTLINE_SOURCE_DIR "/tests/released/92c520c9/seeds/needless_fault.seed";
+  const std::string seed = FAULTLINE_SOURCE_DIR "/tests/stored/92c520c9/seeds/needless_fault.seed";
   EXPECT_THAT(Exits(0, "shrink " + seed + " -o small.seed --max-events 1"),
               AllOf(HasSubstr("avoidable"), Not(HasSubstr("necessary"))));
 }

@@ -163,7 +163,7 @@ TEST_F(Reviews, BadArgumentsAreRefusedBeforeAnythingIsWritten) {
 }
 
 TEST_F(Reviews, ACorpusOfTheFirstReleaseHasAPage) {
-  const std::string page = Page("copy " FAULTLINE_SOURCE_DIR "/tests/released/corpus");
+  const std::string page = Page("copy " FAULTLINE_SOURCE_DIR "/tests/stored/corpus");
   EXPECT_THAT(page, HasSubstr("faultline replay copy/violations/epoch-monotone-b70f30c1/smallest.seed"));
   EXPECT_THAT(page, Not(HasSubstr("view.html")));
 }

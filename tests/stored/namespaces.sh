@@ -1,5 +1,5 @@
 #!/bin/sh
-# A user's namespace may have the name of a shipped protocol. Builds the released example in three such namespaces. If
+# A user's namespace may have the name of a shipped protocol. Builds the stored example in three such namespaces. If
 # its symbols were ours too, the linker would silently keep one definition of each, for both protocols.
 #
 #   namespaces.sh BUILD      BUILD is the folder of a build of faultline
@@ -22,13 +22,14 @@ shipped() {
 }
 
 cmake --install "$build" --prefix "$work/installed" >log || fail "$(cat log)"
-sed /find_package/q "$here/example/CMakeLists.txt" >CMakeLists.txt
+printf '%s\n' 'cmake_minimum_required(VERSION 3.25)' 'project(names LANGUAGES CXX)' 'find_package(faultline REQUIRED)' \
+  >CMakeLists.txt
 for name in $names; do
   mkdir "$name"
   for file in ledger.h ledger.cc never_goes_back.cc; do
-    sed "s/namespace ledger/namespace $name/; s/ledger::/$name::/g" "$here/example/$file" >"$name/$file"
+    sed "s/namespace ledger/namespace $name/; s/ledger::/$name::/g" "$here/e2c34b20/example/$file" >"$name/$file"
   done
-  echo 'int backend, ring;' >>"$name/ledger.cc" # tools/bind.h declares no namespace that is newer than the releases
+  echo 'int backend, ring;' >>"$name/ledger.cc" # tools/bind.h leaves these names to the user
   echo "faultline_program($name $name/ledger.cc $name/never_goes_back.cc)" >>CMakeLists.txt
 done
 # Without optimisation nothing is inlined, so every function can collide.
@@ -40,7 +41,7 @@ for name in $names; do
   "build/$name" list ledger --format json >out || fail "$name: list failed"
   [ "$(grep -o '"[^"]*","default"' out)" = '"pause","default"' ] || fail "$name: other parameters: $(cat out)"
   code=0
-  "build/$name" fuzz "$here/example/ledger.txtpb" --runs 200 --corpus "$name/found" --progress never >out || code=$?
+  "build/$name" fuzz "$here/e2c34b20/example/ledger.txtpb" --runs 200 --corpus "$name/found" --progress never >out || code=$?
   [ "$code" = 1 ] || fail "$name: fuzz gave $code: $(cat out)"
   grep -q 'VIOLATED  never-goes-back' out || fail "$name: $(cat out)"
   shipped "$build/faultline" "$name" >alone || fail "$name does not run in faultline"

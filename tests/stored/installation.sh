@@ -1,10 +1,11 @@
 #!/bin/sh
-# Checks that an installation has the released headers, and that `find_package` of each released version accepts it.
+# Checks that an installation has the headers that the manual names, and that `find_package` accepts it for each
+# released version.
 #
-#   installation.sh BUILD      BUILD is the folder of a build of faultline
+#   installation.sh TREE BUILD      BUILD is the folder of a build of faultline
 set -eu
-build=$(CDPATH='' cd -- "$1" && pwd -P)
-here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd -P)
+tree=$(CDPATH='' cd -- "$1" && pwd -P)
+build=$(CDPATH='' cd -- "$2" && pwd -P)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -17,8 +18,9 @@ cd "$work"
 cmake --install "$build" --prefix "$work/installed" >log || fail "$(cat log)"
 headers=$work/installed/include/faultline
 [ ! -e "$headers/tools/programs/computer.h" ] || fail "an internal header is installed"
-released=$(sed -n 's/;//g; s/^ header //p' "$here"/names/*.txt)
-for header in $released; do
+named=$(grep -rohE --exclude-dir=development '(protocols|sim|invariants|scenarios|tools)/[a-z_/]+\.h\b' "$tree/docs" | sort -u)
+[ -n "$named" ] || fail "the manual names no header"
+for header in $named; do
   [ -f "$headers/$header" ] || fail "$header is not installed"
 done
 
@@ -28,7 +30,7 @@ project(user LANGUAGES CXX)
 find_package(faultline ${WANTED} REQUIRED)
 END
 finds() { cmake -B build -G Ninja -DCMAKE_PREFIX_PATH="$work/installed" -DWANTED="$1" >log 2>&1; }
-for version in 0.1 0.1.0 0.2 0.2.0 "$(cat "$here/../../VERSION")"; do
+for version in 0.1 0.1.0 0.2 0.2.0 0.5.0 "$(cat "$tree/VERSION")"; do
   finds "$version" || fail "$(cat log)"
 done
 if finds 999.0; then fail "a later version is found"; fi
