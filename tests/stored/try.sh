@@ -23,7 +23,8 @@ corrected() {
 }
 
 cp -R "$here/seeds" "$here/corpus" "$here/2879d015" "$here/92c520c9" "$here/3a7a8fac" "$here/6f14f5dc" "$here/f09f4312" \
-  "$work"
+  "$here/e2c34b20" "$work"
+rm -r "$work/e2c34b20/example"
 cd "$work"
 # DIVERGED is no failure: the same verdict, by other steps.
 "$build/faultline" replay seeds corpus/violations --progress never >out || :
@@ -74,3 +75,14 @@ grep -q '^  CHANGED .*availability' out || fail "$(cat out)"
 grep -q CHANGELOG out || fail "$(cat out)"
 "$build/faultline" merge joined corpus --sightings sightings.txtpb --baseline corpus >out || fail "$(cat out)"
 grep -q '^fuzz  *10 runs  9 as expected  1 violated' out || fail "$(cat out)"
+
+cd ../e2c34b20
+"$build/faultline" replay seeds corpus/violations --progress never >out || fail "$(cat out)"
+grep -qx '8 files: 8 reproduced' out || fail "$(cat out)"
+"$build/faultline" merge joined corpus --sightings sightings.txtpb --baseline corpus >out || fail "$(cat out)"
+grep -q '^fuzz  *20 runs  8 as expected  12 violated' out || fail "$(cat out)"
+# The cause of a backend's lost span has a new name, and is still known.
+"$build/faultline" fuzz small.txtpb volatile_votes --runs 20 --keep-going --shrink-events 100000 --corpus today \
+  >out 2>&1 || [ $? = 1 ] || fail "$(cat out)"
+"$build/faultline" merge both today --baseline corpus --sightings sightings.txtpb >out || :
+grep -q '^baseline  *0 new causes, [2-9] known' out || fail "$(cat out)"
