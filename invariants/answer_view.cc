@@ -16,6 +16,15 @@ AnswerView::OfTrace& AnswerView::At(std::uint32_t trace) {
   return of_trace_[trace];
 }
 
+AnswerView::Trace& AnswerView::TraceOf(std::uint32_t number) {
+  OfTrace& trace = At(number);
+  if (trace.place == kNone) {
+    trace.place = static_cast<std::uint32_t>(traces_.size());
+    traces_.push_back({number});
+  }
+  return traces_[trace.place];
+}
+
 void AnswerView::Enter(core::NodeId /*reader*/, const facts::ReaderStarted& f, const LogViews& /*logs*/,
                        core::TrueTime /*now*/) {
   rules_ = f;
@@ -34,19 +43,25 @@ void AnswerView::Enter(core::NodeId /*node*/, const facts::SpanAcknowledged& /*f
                        core::TrueTime now) {
   if (logs.ledger().span() >= spans_.size()) return;
   Span& span = spans_[logs.ledger().span()];
-  span.acknowledged = std::min(span.acknowledged, now);
-  span.owed_from = std::min<std::size_t>(span.owed_from, queries_.size());
+  if (span.owed_from != SIZE_MAX || !span.is_emitted) return;
+  span.acknowledged = now;
+  span.owed_from = queries_.size();
+  Trace& trace = TraceOf(logs.ledger().index().TraceOf(logs.ledger().span()));
+  trace.acknowledged = now;
+  if (!std::exchange(trace.awaits_audit, true)) to_audit_.push_back(of_trace_[trace.number].place);
 }
 
 void AnswerView::Enter(core::NodeId reader, const facts::TraceQueried& f, const LogViews& logs, core::TrueTime now) {
-  const std::uint32_t number = logs.ledger().index().Find(f.trace);
-  OfTrace& trace = At(number);
-  if (trace.place == kNone) {
-    trace.place = static_cast<std::uint32_t>(traces_.size());
-    traces_.push_back({number});
-  }
-  const Query query{.sent = now, .trace = trace.place, .node = f.node, .place = queries_.size()};
+  Trace& trace = TraceOf(logs.ledger().index().Find(f.trace));
+  const Query query{now, of_trace_[trace.number].place, f.node, Query::State::kOpen, f.is_audit, queries_.size()};
   queries_[core::FingerprintOf(std::pair(reader, f.query))] = query;
+  if (trace.asked != now) trace.asked_before = std::exchange(trace.asked, now);
+  trace.is_followed |= !f.is_audit;
+  trace.queries += IsOfCore(query, logs) && !f.is_audit ? 1 : 0;
+  if (!f.is_audit) return;
+  if (!trace.round || trace.round->asked != now) trace.round = Round{now};
+  ++trace.round->open;
+  trace.awaits_audit = false;
 }
 
 void AnswerView::Enter(core::NodeId /*reader*/, const facts::SpanReturned& f, const LogViews& logs,
@@ -59,27 +74,51 @@ void AnswerView::Enter(core::NodeId /*reader*/, const facts::SpanReturned& f, co
 void AnswerView::Enter(core::NodeId reader, const facts::QueryAnswered& f, const LogViews& logs, core::TrueTime now) {
   Query* const query = queries_.Find(core::FingerprintOf(std::pair(reader, f.query)));
   const bool is_open = query != nullptr && query->state == Query::State::kOpen;
-  if (is_open)
-    query->state = f.has_failed || now - query->sent > rules_.timeout ? Query::State::kFailed : Query::State::kAnswered;
+  if (is_open) {
+    query->state = now - query->sent > rules_.timeout ? Query::State::kLate
+                   : f.has_failed                     ? Query::State::kFailed
+                                                      : Query::State::kAnswered;
+    std::optional<Round>& round = traces_[query->trace].round;
+    if (query->is_audit && round->asked == query->sent) --round->open;
+  }
   const bool counts = is_open && query->state == Query::State::kAnswered;
   last_ = counts ? Compare(*query, f, now) : Comparison{};
   ++answer_;
   if (!counts) return;
-  ++answered_;
-  Trace& trace = traces_[query->trace];
+  Answers& answers = query->is_audit ? of_audit_ : of_sample_;
+  ++answers.answered;
+  answers.short_answers += last_.short_answer ? 1 : 0;
+  if (!query->is_audit) NoteOfSample(*query, now);
+  if (IsOfCore(*query, logs)) NoteOfCore(*query);
+}
+
+void AnswerView::NoteOfSample(const Query& query, core::TrueTime now) {
+  Trace& trace = traces_[query.trace];
   trace.has_owed_answer |= last_.owed > 0;
-  const bool is_of_core = IsOfCore(*query, logs);
-  if (is_of_core) trace.last_served = std::max(trace.last_served.value_or(query->sent), query->sent);
-  if (!last_.short_answer) {
-    if (trace.last_short && !trace.whole_again && query->place >= spans_[trace.last_short->span].owed_from)
-      trace.whole_again = now;
-    return;
+  if (last_.short_answer) {
+    trace.last_short = last_.short_answer;
+    trace.whole_again.reset();
+  } else if (trace.last_short && !trace.whole_again && query.place >= spans_[trace.last_short->span].owed_from) {
+    trace.whole_again = now;
   }
-  ++short_answers_;
-  trace.last_short = last_.short_answer;
-  trace.whole_again.reset();
-  if (is_of_core && (!trace.last_short_of_core || trace.last_short_of_core->asked <= query->sent))
-    trace.last_short_of_core = last_.short_answer;
+}
+
+void AnswerView::NoteOfCore(const Query& query) {
+  Trace& trace = traces_[query.trace];
+  const std::optional<ShortAnswer>& answer = last_.short_answer;
+  trace.last_served = std::max(trace.last_served.value_or(query.sent), query.sent);
+  if (query.is_audit || IsFinal(query.sent)) trace.checked_until = std::max(trace.checked_until, query.place + 1);
+  if (answer && (!trace.last_short_of_core || trace.last_short_of_core->asked <= query.sent))
+    trace.last_short_of_core = answer;
+  if (answer && trace.queries > rules_.members)
+    lagged_until_ = std::max(lagged_until_.value_or(query.sent), query.sent);
+  if (!query.is_audit || trace.round->asked != query.sent) return;
+  trace.audited = query.sent;
+  trace.round->is_served = true;
+  if (!answer) return;
+  trace.round->short_answer = answer;
+  const core::TrueTime before = trace.asked == query.sent ? trace.asked_before : trace.asked;
+  if (!trace.first_read && before < answer->acknowledged) trace.first_read = answer;
 }
 
 AnswerView::Comparison AnswerView::Compare(const Query& query, const facts::QueryAnswered& answer, core::TrueTime now) {
@@ -99,11 +138,6 @@ AnswerView::Comparison AnswerView::Compare(const Query& query, const facts::Quer
   return {found.owed, found.missing > 0 ? std::optional(found) : std::nullopt};
 }
 
-void AnswerView::Enter(core::NodeId node, const facts::Crashed& /*f*/, const LogViews& /*logs*/, core::TrueTime now) {
-  if (core::Number(node) < rules_.members && crashed_.Insert(node) && ++crashes_ > rules_.crashes && !lapsed_)
-    lapsed_ = now;
-}
-
 void AnswerView::Enter(core::NodeId /*nobody*/, const facts::TimeToSettle& f, const LogViews& /*logs*/,
                        core::TrueTime /*now*/) {
   settle_ = f;
@@ -115,15 +149,19 @@ void AnswerView::Enter(core::NodeId node, const facts::InCore& /*f*/, const LogV
 }
 
 // A removed member gets no more spans.
-bool AnswerView::IsOfCore(const Query& query, const LogViews& logs) const {
-  return healed_ && query.sent >= *healed_ && core_.Contains(query.node) && logs.IsMember(query.node);
+bool AnswerView::IsInCore(core::NodeId node, const LogViews& logs) const {
+  return core_.Contains(node) && logs.IsMember(node);
 }
 
-std::uint64_t AnswerView::FailedBy(core::TrueTime now) const {
+bool AnswerView::IsOfCore(const Query& query, const LogViews& logs) const {
+  return healed_ && query.sent >= *healed_ && IsInCore(query.node, logs);
+}
+
+std::uint64_t AnswerView::FailedBy(core::TrueTime now, bool of_audit) const {
   std::uint64_t failed = 0;
   for (const auto& [key, query] : queries_) {
-    const bool is_overdue = query.state == Query::State::kOpen && now - query.sent > rules_.timeout;
-    failed += query.state == Query::State::kFailed || is_overdue ? 1 : 0;
+    const bool may_be_answered = query.state == Query::State::kOpen && now - query.sent <= rules_.timeout;
+    failed += query.is_audit == of_audit && query.state != Query::State::kAnswered && !may_be_answered ? 1 : 0;
   }
   return failed;
 }
@@ -131,12 +169,23 @@ std::uint64_t AnswerView::FailedBy(core::TrueTime now) const {
 SpanSet AnswerView::NeverReturned() const {
   SpanSet lost;
   for (const Trace& trace : traces_) {
-    if (!trace.last_served || !IsFinal(*trace.last_served)) continue;
     for (std::uint32_t at = of_trace_[trace.number].last_span; at != kNone; at = spans_[at].earlier) {
-      if (spans_[at].acknowledged < *trace.last_served && spans_[at].returned < healed_) lost.Mark(at);
+      const Span& span = spans_[at];
+      if (span.owed_from < trace.checked_until && span.returned < (trace.audited ? trace.audited : healed_))
+        lost.Mark(at);
     }
   }
   return lost;
+}
+
+SpanSet AnswerView::Unknown() const {
+  SpanSet unknown;
+  for (const Trace& trace : traces_) {
+    for (std::uint32_t at = of_trace_[trace.number].last_span; at != kNone; at = spans_[at].earlier) {
+      if (spans_[at].owed_from != SIZE_MAX && spans_[at].owed_from >= trace.checked_until) unknown.Mark(at);
+    }
+  }
+  return unknown;
 }
 
 std::string AnswerView::Describe(const ShortAnswer& answer, const SpanIndex& index) {
@@ -155,7 +204,6 @@ std::string AnswerView::SecondsText(core::Duration time) {
 core::Fingerprint AnswerView::fingerprint() const {
   core::Fingerprint all;
   core::Absorb(all, spans_);
-  core::Absorb(all, traces_);
   core::Absorb(all, queries_);
   return all.Finished();
 }

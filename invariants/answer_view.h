@@ -6,6 +6,9 @@
 //
 // Suppose that a is acknowledged at 1 s, and b at 3 s. A query of 2 s that returns only a is whole, even if its answer
 // arrives at 4 s. A query of 5 s that returns only b is short, and the trace is whole again with the next whole answer.
+//
+// The readers follow a sample of the traces, and audit all of them in the end (tools/binding/audit.h). The figures of
+// the sample leave out the audit's queries, which would dilute them.
 #pragma once
 
 #include <algorithm>
@@ -35,22 +38,44 @@ class AnswerView {
     core::TrueTime acknowledged{};
     std::uint32_t owed{}, missing{};
   };
-  // One that a reader has asked for.
+  // The audit's last queries for a trace.
+  struct Round {
+    core::TrueTime asked{};
+    std::uint32_t open{};  // they have no answer yet
+    bool is_served{};
+    std::optional<ShortAnswer> short_answer{};
+  };
+  // One that has an acknowledged span, or that a reader has asked for.
   struct Trace {
-    std::uint32_t number{};  // in the SpanIndex
-    bool has_owed_answer{};
+    std::uint32_t number{};                        // in the SpanIndex
+    std::optional<core::TrueTime> acknowledged{};  // its last span
+    bool awaits_audit{};                           // since then
+    // Of the sample.
+    bool is_followed{}, has_owed_answer{};
     std::optional<ShortAnswer> last_short{};
     std::optional<core::TrueTime> whole_again{};  // after that
-    // These count only queries that were sent to the healed core.
+    // When it was last asked for, and before that instant.
+    core::TrueTime asked = core::TrueTime::min(), asked_before = core::TrueTime::min();
+
+    // The rest counts only queries that were sent to the healed core.
+    std::uint32_t queries{};
     std::optional<core::TrueTime> last_served{};  // when the last query with an answer was sent
     std::optional<ShortAnswer> last_short_of_core{};
+    std::optional<Round> round{};
+    std::optional<core::TrueTime> audited{};  // when the last round with an answer was sent
+    std::size_t checked_until{};              // an audit or a final answer has owed the spans of the earlier places
+    std::optional<ShortAnswer> first_read{};  // of the audit, and without a span that no earlier query had owed
   };
   struct Query {
     core::TrueTime sent{};
     std::uint32_t trace{};  // in traces()
     core::NodeId node{};
-    enum class State : std::uint8_t { kOpen, kAnswered, kFailed } state{};
+    enum class State : std::uint8_t { kOpen, kAnswered, kFailed, kLate } state{};
+    bool is_audit{};
     std::size_t place{};  // among all queries
+  };
+  struct Answers {
+    std::uint64_t answered{}, short_answers{};
   };
   // Of the QueryAnswered that is being announced.
   struct Comparison {
@@ -64,7 +89,6 @@ class AnswerView {
   void Enter(core::NodeId reader, const facts::TraceQueried& f, const LogViews& logs, core::TrueTime now);
   void Enter(core::NodeId reader, const facts::SpanReturned& f, const LogViews& logs, core::TrueTime now);
   void Enter(core::NodeId reader, const facts::QueryAnswered& f, const LogViews& logs, core::TrueTime now);
-  void Enter(core::NodeId node, const facts::Crashed& f, const LogViews& logs, core::TrueTime now);
   void Enter(core::NodeId nobody, const facts::TimeToSettle& f, const LogViews& logs, core::TrueTime now);
   void Enter(core::NodeId node, const facts::InCore& f, const LogViews& logs, core::TrueTime now);
 
@@ -73,23 +97,33 @@ class AnswerView {
   [[nodiscard]] const Comparison& last() const { return last_; }
   [[nodiscard]] std::span<const Trace> traces() const { return {traces_.data(), traces_.size()}; }
   [[nodiscard]] const core::FingerprintMap<Query>& queries() const { return queries_; }
-  [[nodiscard]] std::uint64_t answered() const { return answered_; }
-  [[nodiscard]] std::uint64_t short_answers() const { return short_answers_; }
+  // A trace is appended whenever it begins to await the audit. These are places in traces().
+  [[nodiscard]] std::span<const std::uint32_t> to_audit() const { return {to_audit_.data(), to_audit_.size()}; }
+  [[nodiscard]] const Answers& of_sample() const { return of_sample_; }
+  [[nodiscard]] const Answers& of_audit() const { return of_audit_; }
   // Errors, and queries whose timeout has passed.
-  [[nodiscard]] std::uint64_t FailedBy(core::TrueTime now) const;
+  [[nodiscard]] std::uint64_t FailedBy(core::TrueTime now, bool of_audit) const;
 
-  // When more nodes had crashed than the promise allows.
-  [[nodiscard]] std::optional<core::TrueTime> lapsed() const { return lapsed_; }
-  // When the faults ended. None: not yet, or they left no core. The next three need a value.
+  [[nodiscard]] bool IsInCore(core::NodeId node, const LogViews& logs) const;
+  // When the faults ended. None: not yet, or they left no core. The next four need a value.
   [[nodiscard]] std::optional<core::TrueTime> healed() const { return healed_; }
   [[nodiscard]] core::TrueTime End() const { return healed_.value() + settle_.given; }
-  [[nodiscard]] bool IsFinal(core::TrueTime asked) const { return asked >= End() - settle_.given / kPartsOfSettle; }
+  [[nodiscard]] core::TrueTime FinalPart() const { return End() - settle_.given / kPartsOfSettle; }
+  [[nodiscard]] bool IsFinal(core::TrueTime asked) const { return asked >= FinalPart(); }
   [[nodiscard]] bool IsOfCore(const Query& query, const LogViews& logs) const;
   // How long after the faults, and after an acknowledgement, an absence proves nothing.
   [[nodiscard]] core::Duration Horizon() const { return std::max(rules_.horizon, settle_.to_converge); }
 
-  // The spans that a final answer owed, and that no answer has returned since the faults ended.
+  // The same for a first read, which gets no second chance.
+  [[nodiscard]] core::Duration HorizonOfAudit() const { return std::max(Horizon(), rules_.repairs_within); }
+  // When the last short answer was asked for whose trace had been read at every node since the faults ended. Until then
+  // the backend was catching up, whatever reads may repair.
+  [[nodiscard]] std::optional<core::TrueTime> lagged_until() const { return lagged_until_; }
+
+  // The spans that the audit or a final answer owed, and that no node has returned since the trace's last audit.
   [[nodiscard]] SpanSet NeverReturned() const;
+  // The acknowledged spans that neither of them owed.
+  [[nodiscard]] SpanSet Unknown() const;
   // "n2 answered a query for the trace 41c2… with 3 of its 5 acknowledged spans, and without the span 0f3a…"
   [[nodiscard]] static std::string Describe(const ShortAnswer& answer, const SpanIndex& index);
   // "107.4s", rounded up to milliseconds.
@@ -116,6 +150,9 @@ class AnswerView {
   };
 
   OfTrace& At(std::uint32_t trace);
+  Trace& TraceOf(std::uint32_t number);
+  void NoteOfSample(const Query& query, core::TrueTime now);
+  void NoteOfCore(const Query& query);
   Comparison Compare(const Query& query, const facts::QueryAnswered& answer, core::TrueTime now);
 
   facts::ReaderStarted rules_;
@@ -125,11 +162,11 @@ class AnswerView {
   core::List<Trace> traces_;
   core::FingerprintMap<Query> queries_;  // by reader and number
   std::uint64_t answer_ = 1;             // the number of the one that is arriving
-  std::uint64_t answered_ = 0, short_answers_ = 0;
+  core::List<std::uint32_t> to_audit_;
+  Answers of_sample_, of_audit_;
   Comparison last_;
-  NodeSet core_, crashed_;
-  std::uint32_t crashes_ = 0;
-  std::optional<core::TrueTime> healed_, lapsed_;
+  NodeSet core_;
+  std::optional<core::TrueTime> healed_, lagged_until_;
 };
 
 }  // namespace invariants

@@ -101,6 +101,11 @@ class [[nodiscard]] Ruling {
     why_->details = std::move(details);
     return std::move(*this);
   }
+  // Keeps the other details.
+  [[gnu::cold]] Ruling WithWork(core::Details::Work work) && {
+    if (why_ != nullptr) why_->details.work = work;
+    return std::move(*this);
+  }
   std::uint32_t judged() const { return times_; }
   bool explained() const { return why_ != nullptr; }  // broken or undecided
   bool broken() const { return result_ == Result::kBroken; }

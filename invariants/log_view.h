@@ -74,9 +74,8 @@ using LedgerFact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts:
                                 facts::SpanForwarded, facts::SpanDiscarded, facts::SpanFiled, facts::SpanStored,
                                 facts::ReportMerged, facts::Crashed>;
 
-using AnswerFact =
-    std::variant<facts::ReaderStarted, facts::SpanEmitted, facts::SpanAcknowledged, facts::TraceQueried,
-                 facts::SpanReturned, facts::QueryAnswered, facts::Crashed, facts::TimeToSettle, facts::InCore>;
+using AnswerFact = std::variant<facts::ReaderStarted, facts::SpanEmitted, facts::SpanAcknowledged, facts::TraceQueried,
+                                facts::SpanReturned, facts::QueryAnswered, facts::TimeToSettle, facts::InCore>;
 
 // The logs of all nodes, the spans in tiers, and the answers to queries. All invariants share one instance.
 class LogViews {

@@ -28,7 +28,7 @@ bool Holds(std::span<const FactTag> tags, FactTag tag) {
 
 bool IsAnnounced(FactTag tag, const Announcer& announcer) {
   if (Holds(kTagsOf<facts::OfPipelines>, tag)) return true;  // no invariant depends on them
-  if (IsOf<facts::LeasesHold>(tag)) return true;
+  if (IsOf<facts::LeasesHold, facts::StoreKeepsSpans>(tag)) return true;
   if (Holds(kTagsOf<facts::OfTiers>, tag) && !announcer.has_tiers) return false;
   if (IsOf<facts::Backlog>(tag) && !announcer.has_backlogs) return false;
   if (IsOf<facts::ProbeSent, facts::ProbeAnswered>(tag) && !announcer.has_clients) return false;

@@ -25,7 +25,7 @@ inline Ruling AskToSettle(const std::string& problem, core::Duration enough,
       .With({.settle_needed = asked, .work = work});
 }
 
-inline Ruling Stalled(Ruling ruling) { return std::move(ruling).With({.work = core::Details::Work::kStalled}); }
+inline Ruling Stalled(Ruling ruling) { return std::move(ruling).WithWork(core::Details::Work::kStalled); }
 
 // Clients, exporters or tiers still wait.
 inline Ruling JudgeWaiting(const facts::TimeToSettle& settle, const std::string& who, const std::string& problem,

@@ -16,12 +16,13 @@ namespace sim {
 
 // docs/collectors/collector-model.md defines each.
 struct TraceCounts {
-  // At the backend. Each trace is in one of these five.
+  // At the backend. Each trace is in one of these six.
   std::uint64_t whole = 0;
   std::uint64_t sampled_out = 0;
   std::uint64_t partial = 0;
   std::uint64_t lost = 0;
   std::uint64_t in_flight = 0;
+  std::uint64_t unknown = 0;
   // At the tier that decides.
   std::uint64_t split = 0;
   std::uint64_t late = 0;
@@ -35,12 +36,13 @@ struct TraceCounts {
 using SpanLosses = std::map<std::pair<std::string, std::string>, std::uint64_t>;
 
 // The fate of each distinct span on its way to the backend, whatever its senders believe. It is in exactly one of the
-// first four fields.
+// first five fields.
 struct SpanAccount {
   std::uint64_t stored = 0;  // on at least one node
   std::uint64_t sampled_out = 0;
   std::uint64_t in_flight = 0;
   SpanLosses lost{};
+  std::uint64_t unknown = 0;            // a hidden store has acknowledged them, and no audit has read them
   std::uint64_t acknowledged_lost = 0;  // of SpanCounts::lost, the spans that their application was told are safe
   std::uint64_t duplicated = 0;         // spans that the backend received more often than they were emitted
   std::uint64_t extra_copies = 0;       // of those spans
@@ -76,6 +78,7 @@ struct DestinationCounts {
   std::uint64_t sampled_out = 0;
   std::uint64_t in_flight = 0;
   SpanLosses lost;
+  std::uint64_t unknown = 0;  // as in SpanAccount
 };
 
 struct TierCounts {

@@ -213,7 +213,7 @@ void Engine::RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Ap
   if (!packets_) return;
   std::string text;
   append(text, content);
-  packets_->Send(from, to, std::move(text), now(), physics_.network.counts());
+  packets_->Send(from, to, std::move(text), content, now(), physics_.network.counts());
 }
 
 void Engine::RecordCopy(EventKind kind, std::uint32_t slot, core::TrueTime arrival) {
@@ -648,6 +648,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   core_ = programs::KeepsNodesDown(*plan_) ? ChooseCoreOfSurvivors(physics_, chooser_)
                                            : ChooseCore(plan_->core, physics_, chooser_);
   health_.NoteCore(core_);
+  if (!core_.empty()) has_new_lapse_ |= promise_.Healed(core_, now());
   clients_.EndStorm(!core_.empty());
   callers_.outages.EndStorm(physics_.now);
   if (callers_.meter) callers_.meter->EndStorm(core_, physics_.now);

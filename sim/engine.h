@@ -7,6 +7,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -30,6 +31,7 @@
 #include "sim/inbox.h"
 #include "sim/liveness/health.h"
 #include "sim/liveness/more_time.h"
+#include "sim/liveness/promise_watch.h"
 #include "sim/machine_node.h"
 #include "sim/model/physics.h"
 #include "sim/observers/callers.h"
@@ -103,6 +105,8 @@ class NodeControl {
   ~NodeControl() = default;
 };
 
+class Engine;
+
 // A node's view of its clocks, and of the requests that a fault makes it refuse.
 class NodeClocks final : public core::Clocks, public core::Admission {
  public:
@@ -114,6 +118,19 @@ class NodeClocks final : public core::Clocks, public core::Admission {
 
  private:
   Physics& physics_;
+  std::uint32_t node_;
+};
+
+class NodeProbes final : public core::Probes {
+ public:
+  NodeProbes(Engine& engine, std::uint32_t node) : engine_(engine), node_(node) {}
+  void Sometimes(const core::Probe& probe, bool holds) const override;
+  [[nodiscard]] bool Takes(const core::Probe& point) const override;
+  [[nodiscard]] bool HasLog() const override;
+  void Log(std::string line) const override;
+
+ private:
+  Engine& engine_;
   std::uint32_t node_;
 };
 
@@ -163,6 +180,10 @@ class Engine {
   // Where the event happened: at a node, a client, the victims of a fault, or everywhere.
   std::vector<std::uint32_t> PlacesOf(const Event& event) const;
 
+  // `record` gets the nodes' lines of log, and the fault points that they take.
+  void KeepLog(std::function<void(Entry)> record) { record_log_ = std::move(record); }
+  [[nodiscard]] const SometimesCounts& sometimes() const { return sometimes_; }
+
   // Re-randomises the run: all later choices come from this seed.
   void Reseed(std::uint64_t seed);
   // For overriding some of the seed's choices.
@@ -198,7 +219,10 @@ class Engine {
   // Those of Plan::provisional whose assumption the run has broken so far.
   [[nodiscard]] std::vector<Exclusion> Lapsed() const;
   // Whether that list may have grown since the last call.
-  bool HasNewLapse() { return physics_.network.TakeNewLongWait(); }
+  bool HasNewLapse() {
+    return physics_.network.TakeNewLongWait() || (core::Rarely(has_new_lapse_) && std::exchange(has_new_lapse_, false));
+  }
+  [[nodiscard]] const PromiseWatch& promise() const { return promise_; }
   // The assumption of SpreadWithin that the run has broken so far, if any.
   [[nodiscard]] const Assumption* BrokenForSpread() const;
   // Why a machine has ended the run; empty: none has.
@@ -378,6 +402,8 @@ class Engine {
   bool sends_plainly_ = true;  // false: an observer needs every packet
 
  private:
+  friend class NodeProbes;
+
   // Records the event's causes, changes priorities and extends the digest's ladder, as far as each is due.
   void NoteEvent(const Event& event);
   [[gnu::noinline]] core::Duration AddSlack(std::uint32_t node, core::Duration length);
@@ -408,6 +434,8 @@ class Engine {
   void EndWindow(ActiveFault& active);
   std::uint64_t MostPending() const;
   [[nodiscard]] bool IsAnyLinkLossy() const;
+  // For one of Plan::provisional.
+  [[nodiscard]] bool HasBroken(const Assumption& assumption) const;
   void CarryOutOrders(NodeControl& control);
 
   // engine_handovers.cc
@@ -424,7 +452,7 @@ class Engine {
   void CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control);
   void CrashFiles(std::uint32_t node, Keeps keeps, NodeControl& control);
   DiskAccess AccessFile(std::uint32_t node, std::uint32_t file);
-  void TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control);
+  void TakeDown(std::uint32_t node, std::uint64_t survivors, bool has_drained, NodeControl& control);
   void StopNode(std::uint32_t node, Keeps keeps, NodeControl& control);
   // Whether this operation is the one that a `crash_at_storage_op` counts down to.
   bool PowerFails(std::uint32_t node) {
@@ -458,6 +486,7 @@ class Engine {
   bool settling_ = false;
   bool awaits_storm_ = false;
   bool has_had_fault_ = false;
+  bool has_new_lapse_ = false;
   std::vector<std::uint32_t> core_;  // once the storm is over
   std::vector<ActiveFault> windows_;
   std::vector<std::uint32_t> open_;                                              // indices in windows_
@@ -474,6 +503,9 @@ class Engine {
   core::TrueTime changed_at_{};       // when a fault last began, acted or ended, or a node went down or came up
   sim::Health health_{*plan_, physics_.network.endpoints()};
   FaultEffects fault_effects_{*plan_};
+  PromiseWatch promise_{*plan_};
+  SometimesCounts sometimes_;
+  std::function<void(Entry)> record_log_;
   facts::TimeToSettle settle_{};  // once a core has healed
   SettlePhase phase_{};           // likewise
   core::Duration watched_for_{};  // the length of the watched phases, including this one

@@ -43,13 +43,18 @@ void Engine::NoteLoss(std::uint32_t from, std::uint32_t to) {
   health_.disturbances().NoteLoss(from, to, physics_.now);
 }
 
-std::vector<Exclusion> Engine::Lapsed() const {
+bool Engine::HasBroken(const Assumption& assumption) const {
   const Network& network = physics_.network;
-  const bool of_callers = network.HadLongWait(LinkClass::kClient) || network.HadLongWait(LinkClass::kExport);
+  if (&assumption == &kWithinPromise) return promise_.exceeded_at().has_value();
+  if (&assumption == &kNoGracefulStop) return promise_.has_had_stop();
+  if (&assumption == &kShortQueues) return network.HadLongWait(LinkClass::kPeer);
+  return network.HadLongWait(LinkClass::kClient) || network.HadLongWait(LinkClass::kExport);
+}
+
+std::vector<Exclusion> Engine::Lapsed() const {
   std::vector<Exclusion> lapsed;
   for (const Exclusion& exclusion : plan_->provisional) {
-    if (exclusion.broken == &kShortQueues ? network.HadLongWait(LinkClass::kPeer) : of_callers)
-      lapsed.push_back(exclusion);
+    if (HasBroken(*exclusion.broken)) lapsed.push_back(exclusion);
   }
   return lapsed;
 }

@@ -16,6 +16,27 @@ void Engine::NoSuchReceiver(std::uint32_t from, std::uint32_t to) const {
                                          ", and the last node is ", core::NodeId{node_count() - 1}));
 }
 
+// --- probes --------------------------------------------------------------------------
+
+void NodeProbes::Sometimes(const core::Probe& probe, bool holds) const { engine_.sometimes_.Count(probe, holds); }
+
+bool NodeProbes::Takes(const core::Probe& point) const {
+  Physics& physics = engine_.physics_;
+  if (!physics.fault_points.IsAnyOn() || !physics.fault_points.Takes(point, node_, engine_.chooser_, physics.effects))
+    return false;
+  if (HasLog())
+    engine_.record_log_({.kind = Entry::Kind::kFaultPoint, .node = core::NodeId{node_}, .type = point.name});
+  return true;
+}
+
+bool NodeProbes::HasLog() const { return engine_.record_log_ != nullptr; }
+
+// An entry is one line.
+void NodeProbes::Log(std::string line) const {
+  std::ranges::replace(line, '\n', ' ');
+  engine_.record_log_({.kind = Entry::Kind::kLog, .node = core::NodeId{node_}, .content = std::move(line)});
+}
+
 // --- lines ---------------------------------------------------------------------------
 
 Engine::Readiness Engine::PutInLine(const Event& event, NodeControl& control) {
@@ -170,11 +191,12 @@ void Engine::CrashNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
   const std::uint64_t survivors = physics_.disks[node].Crash(written, keeps, physics_.AccessDisk(node, chooser_));
   control.RecordAt(plan_->programs ? Entry::Kind::kIsDown : Entry::Kind::kCrashes, node, survivors, written);
   CrashFiles(node, keeps, control);
-  TakeDown(node, survivors, control);
+  TakeDown(node, survivors, false, control);
 }
 
-void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, NodeControl& control) {
+void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, bool has_drained, NodeControl& control) {
   control.Crash(node, survivors);
+  has_new_lapse_ |= promise_.WentDown(node, has_drained, now());
   ++crashes_;
   changed_at_ = physics_.now;
   health_.disturbances().NoteEndpoint(node, true, physics_.now);
@@ -299,12 +321,14 @@ void Engine::FinishIfDrained(std::uint32_t node, NodeControl& control) {
 // lost.
 void Engine::FinishNode(std::uint32_t node, NodeControl& control) {
   const Process& process = physics_.processes[node];
-  if (process.told && process.pauses == 0) control.Stop(node);
+  const bool knows = process.told && process.pauses == 0;
+  const bool has_drained = knows && plan_->readers && control.HasDrained(node);
+  if (knows) control.Stop(node);
   const std::uint64_t written = control.Written(node);
   physics_.disks[node].Crash(written, Keeps::kAll, physics_.AccessDisk(node, chooser_));
   control.RecordAt(Entry::Kind::kStops, node);
   CrashFiles(node, Keeps::kAll, control);
-  TakeDown(node, written, control);
+  TakeDown(node, written, has_drained, control);
 }
 
 }  // namespace sim

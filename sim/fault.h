@@ -208,6 +208,9 @@ struct FaultTraits {
 inline constexpr std::string_view kNoDamageToFiles = "they have files instead of records; use file_damage";
 inline constexpr std::string_view kNoOrdersToPrograms = "give them `operations`, and use the fault operation";
 
+// The kind that turns on a fault point, and its parameter that names the point.
+inline constexpr std::string_view kFaultPointKind = "fault_point", kFaultPointName = "name";
+
 struct FaultKind {
   std::string_view name;
   std::string_view summary;

@@ -116,8 +116,9 @@ struct KeptLink {
 
 // A seed file keeps the edition of the model that it was found with, and so its course. The second edition came with
 // 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), distinct victims (targets.h), and
-// more time to settle after overlapping delays.
-inline constexpr std::uint32_t kFirstModelEdition = 1, kModelEdition = 2;
+// more time to settle after overlapping delays. The third came with 0.6.0. Its readers draw their sample by the seed,
+// and audit all traces (tools/binding/audit.h).
+inline constexpr std::uint32_t kFirstModelEdition = 1, kEditionOfAudit = 3, kModelEdition = 3;
 
 // One step of the way of exports: the nodes that receive them, and those that send to them.
 struct HopPlan {
@@ -306,6 +307,8 @@ struct ReadersPlan {
   // Each replaces a field of the backend's core::AnswerPromise.
   std::optional<core::Duration> whole_within{}, horizon{};
   std::optional<std::uint32_t> most_crashes{}, most_lost_nodes{};
+  Ratio unread{Ratio::kBillion / 4};  // at least this share of the traces is left to the audit
+  std::uint32_t audited_traces = 0;   // the audit's budget; 0: it has none
 };
 
 // A protocol's `Config::OwesService`. Empty: a majority owes service.

@@ -17,6 +17,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
+#include "sim/assertion_counts.h"
 #include "sim/counts.h"
 #include "sim/demand.h"
 #include "sim/liveness/not_judged.h"
@@ -209,14 +210,16 @@ struct Trail {
 // Defined in timeline.h and recorded by timeline_recorder.h.
 struct Timeline;
 struct TimelineOptions {
-  std::uint64_t fields_from_event = 0;  // the fields of nodes are not recorded before this event
-  bool differences = false;             // fill Timeline::Change::difference
-  bool whole = false;                   // follow fields of any size, and cut no difference
-  bool lines = true;                    // false: fill neither Report::recording nor Timeline::Event::lines
-  bool outputs = false;                 // fill Timeline::writes and Timeline::timers, from `fields_from_event` on
+  std::uint64_t fields_from_event = 0;      // the fields of nodes are not recorded before this event
+  bool differences = false;                 // fill Timeline::Change::difference
+  bool whole = false;                       // follow fields of any size, and cut no difference
+  bool lines = true;                        // false: fill neither Report::recording nor Timeline::Event::lines
+  bool outputs = false;                     // fill Timeline::writes and Timeline::timers, from `fields_from_event` on
+  std::optional<core::Fingerprint> span{};  // fill Timeline::Packet::with_span
 };
 
 struct Breakpoint;  // see observers/breakpoint.h
+class SpanSearch;
 
 struct Report;
 struct Entry;
@@ -244,6 +247,10 @@ struct RunExtras {
   // For programs, if only one rule of safety about their facts is of interest. The run ends once the healed nodes have
   // caught up, but not before this event. See tools/findings/trial_end.h.
   std::optional<std::uint64_t> ends_early_from{};
+  // With Plan::settles_until_done: whether a workload needs more time, whatever the invariants say. The binding sets
+  // it.
+  std::function<bool()> asks_for_time{};
+  SpanSearch* span_search = nullptr;  // see observers/span_search.h
 };
 
 struct Report {
@@ -302,6 +309,8 @@ struct Report {
   // Of simulated collectors. Null: spans had to reach each healthy node in time. Otherwise the assumption that the run
   // broke, so that they were due only at its end.
   std::optional<const Assumption*> spread_broken{};
+  std::optional<core::Duration> beyond_promise{};  // since then; see liveness/promise_watch.h
+  AssertionCounts assertions{};                    // of simulated nodes, by Env::Sometimes
 };
 
 }  // namespace sim

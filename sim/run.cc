@@ -53,6 +53,8 @@ std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, c
   for (auto& [kind, report] : by_kind) {
     report.effects = physics.effects[kind];
     report.spared = physics.spared[kind];
+    if (kind == physics.fault_points.kind())
+      report.reasons.insert(physics.fault_points.taken().begin(), physics.fault_points.taken().end());
     reports.push_back(std::move(report));
   }
   return reports;
@@ -160,6 +162,7 @@ void ReportEngine(const Engine& engine, const Plan& plan, Report& report) {
   report.exhausted_events = engine.events() >= plan.max_events && engine.cut_short().empty();
   report.behind = engine.behind();
   if (plan.exports.applications > 0 && plan.knows_convergence) report.spread_broken = engine.BrokenForSpread();
+  report.beyond_promise = engine.promise().exceeded_at();
   report.needed_lossless_phase = engine.has_stopped_losing();
   if (!plan.independent_windows) report.awaited = ReportAwaited(engine);
 }
@@ -221,7 +224,9 @@ void ReportViolation(const Broken& broken, const Plan& plan, const Engine& engin
 
 // The number of the next event after which the run loop has work besides stepping.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
-  if (options.trail || options.extras.timeline || options.extras.breakpoint != nullptr) return events + 1;
+  if (options.trail || options.extras.timeline || options.extras.breakpoint != nullptr ||
+      options.extras.span_search != nullptr)
+    return events + 1;
   const std::uint64_t every = options.extras.vitals_every;
   const std::uint64_t next = std::min(plan.max_events, (events / every + 1) * every);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
@@ -273,6 +278,7 @@ void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
   ReportEngine(watched.engine(), plan, report);
   report.announced = watched.Announced();
   report.parts = watched.Parts();
+  report.assertions = watched.engine().sometimes().Of(watched.probes());
   report.effort = watched.Measured();
   report.recording = std::move(watched.recorder().lines);
   report.causes = watched.engine().TakeCauses();
@@ -291,6 +297,7 @@ class RunLoop {
     }
     if (options.extras.timeline) timeline_.emplace(watched, shape, *options.extras.timeline, plan.max_events);
     if (options.extras.service_observer != nullptr) engine_.ObserveService(*options.extras.service_observer);
+    if (options.record) engine_.KeepLog([this](Entry entry) { RecordLog(std::move(entry)); });
     report_.seed = options.seed;
   }
 
@@ -348,6 +355,8 @@ class RunLoop {
   bool GetsMoreTime() {
     watched_.JudgeVitals();
     if (!options_.extras.is_pending || !engine_.MaySettleLonger() || watched_.broken().name != nullptr) return false;
+    if (options_.extras.asks_for_time && options_.extras.asks_for_time())
+      return SettleLonger({.work = core::Details::Work::kShrinking});
     Report preview;
     ReportEngine(engine_, plan_, preview);
     watched_.PreviewEnd(plan_.nodes, preview);
@@ -359,9 +368,17 @@ class RunLoop {
       pending = {std::max(pending.work, monitor.work), pending.is_overdue || is_violated};
     }
     if (!pending.is_overdue && !options_.extras.is_pending(std::move(preview))) return false;
+    return SettleLonger(pending);
+  }
+  bool SettleLonger(PendingWork pending) {
     const std::optional<SettlePhase> next = engine_.PhaseAfter(pending);
     if (next) watched_.SettleLonger(*next);
     return next.has_value();
+  }
+
+  void RecordLog(Entry entry) {
+    const std::uint64_t event = engine_.events() + 1;
+    if (event >= options_.record_from_event) watched_.recorder().Add(event, engine_.now(), std::move(entry));
   }
 
   void Observe() {
@@ -370,6 +387,7 @@ class RunLoop {
     };
     if (trail_) trail_->Note(engine_, node);
     if (timeline_) timeline_->Note();
+    if (options_.extras.span_search != nullptr) options_.extras.span_search->Note(watched_);
     if (breakpoint_ != nullptr) breakpoint_->After(engine_.events(), engine_.touched());
   }
 

@@ -31,6 +31,7 @@
 #include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
 #include "sim/observers/node_outputs.h"
+#include "sim/observers/span_search.h"
 #include "sim/observers/trail.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -180,6 +181,11 @@ class Watched {
 
   virtual std::vector<std::pair<std::string, std::uint64_t>> Announced() const = 0;
   [[nodiscard]] virtual std::vector<ProtocolPart> Parts() const = 0;
+  [[nodiscard]] virtual const core::ProbeList& probes() const = 0;
+  // These two find nothing unless the nodes can search for a span (span_search.h).
+  [[nodiscard]] virtual SpanPlaces Seek(std::uint32_t node, const core::Fingerprint& span, std::uint64_t first_record,
+                                        bool in_fields) const = 0;
+  [[nodiscard]] virtual std::string_view TypeWith(const void* message, const core::Fingerprint& span) const = 0;
   virtual std::optional<Effort> Measured() const = 0;
   [[nodiscard]] virtual std::optional<std::uint64_t> StoredBytes() const = 0;
   [[nodiscard]] virtual std::optional<std::uint64_t> BytesBetweenRegions() const = 0;
@@ -267,6 +273,14 @@ class WatchedWorld final : public Watched {
 
   std::vector<std::pair<std::string, std::uint64_t>> Announced() const override { return world_.Announced(); }
   [[nodiscard]] std::vector<ProtocolPart> Parts() const override { return world_.Parts(); }
+  [[nodiscard]] const core::ProbeList& probes() const override { return core::ProbesOf<N>(); }
+  [[nodiscard]] SpanPlaces Seek(std::uint32_t node, const core::Fingerprint& span, std::uint64_t first_record,
+                                bool in_fields) const override {
+    return PlacesOfSpan(world_.hosts()[node], span, first_record, in_fields);
+  }
+  [[nodiscard]] std::string_view TypeWith(const void* message, const core::Fingerprint& span) const override {
+    return TypeWithSpan<N>(*static_cast<const typename N::Message*>(message), span);
+  }
   std::optional<Effort> Measured() const override { return world_.Measured(); }
   [[nodiscard]] std::optional<std::uint64_t> StoredBytes() const override { return world_.StoredBytes(); }
   [[nodiscard]] std::optional<std::uint64_t> BytesBetweenRegions() const override {

@@ -36,8 +36,12 @@ void QueryCounts::Add(const QueryCounts& other) {
   short_answers += other.short_answers;
   last_short = std::max(last_short, other.last_short);
   until_whole.Add(other.until_whole);
-  lapses += other.lapses;
-  if (!lapsed_at || (other.lapsed_at && other.lapsed_at < lapsed_at)) lapsed_at = other.lapsed_at;
+  audit = {audit.acknowledged + other.audit.acknowledged,
+           audit.traces + other.audit.traces,
+           audit.unread + other.audit.unread,
+           audit.answered + other.audit.answered,
+           audit.failed + other.audit.failed,
+           audit.short_answers + other.audit.short_answers};
 }
 
 }  // namespace sim

@@ -80,7 +80,15 @@ struct LateSpans {
 
 // The readers' queries. An answer is short if it lacks a span that was acknowledged before its query was sent.
 struct QueryCounts {
-  std::uint64_t traces = 0;    // that were queried
+  struct Audit {
+    std::uint64_t acknowledged = 0;  // traces with such a span
+    std::uint64_t traces = 0;        // of those, the ones with an answer
+    std::uint64_t unread = 0;        // of those, the ones outside the sample
+    std::uint64_t answered = 0, failed = 0, short_answers = 0;
+  };
+
+  // All but `audit` is about the sample.
+  std::uint64_t traces = 0;    // that were followed
   std::uint64_t answered = 0;  // in time, and without an error
   std::uint64_t failed = 0;    // an error, or no answer within the timeout
   std::uint64_t short_answers = 0;
@@ -89,9 +97,7 @@ struct QueryCounts {
   // next whole answer. It is 0 without a short answer, and Delays::kNever if no whole one followed.
   Delays until_whole{};
   std::optional<core::Fingerprint> a_missing_span{};  // a lost one, or else one of the last short answer
-  // The runs in which more nodes crashed than the promise allows, and the earliest time at which they had.
-  std::uint64_t lapses = 0;
-  std::optional<core::Duration> lapsed_at{};
+  Audit audit{};
 
   void Add(const QueryCounts& other);
 };

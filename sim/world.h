@@ -578,7 +578,8 @@ class World : public Engine {
   [[gnu::always_inline]] void RunNodeInline(std::uint32_t node, Observer& observer, StepNode&& step) {
     core::Host<N>& host = hosts_[node];
     const NodeClocks clocks(physics_, node);
-    core::NodeContext node_context{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks};
+    const NodeProbes probes(*this, node);
+    core::NodeContext node_context{core::NodeId{node}, &clocks, &chooser_, &host.draws, &clocks, nullptr, &probes};
     core::Env<N> env(node_context, ConfigOf(node), effects_);
     if constexpr (MachineNode<N>) {
       Hands<Observer> hands(*this, observer);

@@ -264,6 +264,7 @@ template <class Node>
     if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
   }
   if (run.observer != nullptr) panel.AddObserver(*run.observer);
+  if (run.audit != nullptr) panel.AddObserver(WatchForAudit(run, panel));
   SupplyPromises(run, panel);
   // After the run, with no local Report: its destructor would be compiled here.
   const absl::Cleanup count = [&] {
@@ -283,7 +284,7 @@ absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
 
 template <class Node>
 inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kTypeNames<typename Node::Message>,
-                              core::kDeclaredStates<Node>};
+                              core::kDeclaredStates<Node>, core::ProbesOf<Node>};
 
 // No fault is aimed at readers, so a run's draws are the same with and without them.
 template <class Node>
@@ -292,7 +293,7 @@ requires Node::kHasReaders inline constexpr Names kNames<Node>{
         .first(std::variant_size_v<typename Node::Fact> - std::variant_size_v<facts::OfReaders>),
     std::span(core::kTypeNames<typename Node::Message>)
         .first(std::variant_size_v<typename Node::Message> - std::variant_size_v<collector::ReaderMessage>),
-    core::kDeclaredStates<Node>};
+    core::kDeclaredStates<Node>, core::ProbesOf<Node>};
 
 template <class Config>
 concept KnownBad = Config::kKnownBad;

@@ -23,6 +23,8 @@ struct PartialTraces {
     }
     if (f.partial + f.in_flight > most)
       return Ruling::Undecided(core::Texts(f.in_flight, " traces are still in flight at the end"));
+    if (f.partial + f.in_flight + f.unknown > most)
+      return Ruling::Undecided(core::Texts(f.unknown, " traces were not audited, and may be partial"));
     return f.whole == 0 ? Ruling::Noted() : Ruling::Fine(static_cast<std::uint32_t>(f.whole));
   }
 };

@@ -108,7 +108,11 @@ struct SpanDelivery {
     return NoLossAllowed(unsettled[before], unsettled.size() - before);
   }
   static Ruling On(core::NodeId /*nobody*/, const facts::LossesCounted& f) {
-    if (f.lost * kAll <= f.allowed_per_billion * f.emitted) return Ruling::Fine();
+    const std::uint64_t most = f.allowed_per_billion * f.emitted / kAll;
+    if (f.lost + f.unknown + f.in_flight <= most) return Ruling::Fine();
+    if (f.lost <= most && f.unknown == 0) return JudgeInFlight(f.in_flight, f.emitted);
+    if (f.lost <= most)
+      return Ruling::Undecided(core::Texts(f.unknown, " of ", f.emitted, " spans were not audited, and may be lost"));
     return Ruling::Broken(core::Texts(f.lost, " of ", f.emitted,
                                       " spans were lost, also by the cluster; the scenario allows ",
                                       core::FormatPartsPerBillion(f.allowed_per_billion)));

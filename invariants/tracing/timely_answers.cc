@@ -1,5 +1,5 @@
 // Timely answers: a backend that promises whole answers at once, or within a time, keeps that promise during faults
-// too. It may fail a query instead. Nothing is owed once more nodes have crashed than the promise allows.
+// too. It may fail a query instead.
 #include <chrono>
 
 #include "invariants/answer_view.h"
@@ -12,11 +12,6 @@ namespace {
 
 struct TimelyAnswers {
   core::Duration within{};
-  bool has_lapsed{};
-
-  [[nodiscard]] std::string_view WhyNoOccasion() const {
-    return has_lapsed ? "more nodes crashed than the promise allows, before any answer owed a span" : "";
-  }
 
   Ruling On(core::NodeId /*reader*/, const facts::WholeAnswersPromised& f) {
     within = f.within;
@@ -24,9 +19,8 @@ struct TimelyAnswers {
   }
   Ruling On(core::NodeId /*reader*/, const facts::QueryAnswered& /*f*/, const LogViews& logs) {
     const AnswerView& answers = *logs.answers();
-    has_lapsed = answers.lapsed().has_value();
     const auto& [owed, answer] = answers.last();
-    if (has_lapsed || owed == 0) return Ruling::Noted();
+    if (owed == 0) return Ruling::Noted();
     if (!answer) return Ruling::Fine();
     const core::Duration age = answer->asked - answer->acknowledged;
     if (age < within) return Ruling::Noted();
@@ -34,12 +28,12 @@ struct TimelyAnswers {
     return Ruling::Broken(core::Texts(AnswerView::Describe(*answer, index), ", which was acknowledged ",
                                       AnswerView::SecondsText(age), " before the query; the promise is ",
                                       within == core::Duration{} ? "\"at once\"" : core::FormatDuration(within)))
-        .With({.nodes = {answer->node}, .span = index.ContentOf(answer->span)});
+        .With({.nodes = {answer->node}, .span = index.ContentOf(answer->span), .is_short_answer = true});
   }
 };
 
 void AskAfter(Story& story, std::chrono::seconds time, bool returns) {
-  story(6, facts::ReaderStarted{.timeout = std::chrono::seconds(1), .crashes = 0, .members = 3});
+  story(6, facts::ReaderStarted{.timeout = std::chrono::seconds(1), .members = 3});
   story(6, facts::WholeAnswersPromised{std::chrono::seconds(5)});
   story(6, facts::SpanEmitted{{1, 1}, {0, 1}, 1, 0});
   story(0, facts::SpanAcknowledged{{1, 1}});

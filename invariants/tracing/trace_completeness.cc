@@ -11,7 +11,7 @@
 // A span that a program acknowledged must reach the backend, unless it was sampled out, refused or rejected. If the
 // scenario allows a share of losses, all other spans that did not arrive count against that share instead.
 //
-// With readers, each answer in the last part of the run must have every acknowledged span of its trace
+// With readers, the audit and each answer in the last part of the run must have every acknowledged span of their trace
 // (final_answers.h).
 //
 // A span that may still be on its way leaves the invariant undecided; see settle_time.h.
@@ -79,6 +79,7 @@ struct TraceCompleteness {
     hopeless.On(node, f, settle, logs);
     return Ruling::Noted();
   }
+  static Ruling On(core::NodeId /*nobody*/, const facts::StoreKeepsSpans& /*f*/) { return Ruling::Noted(); }
   Ruling On(core::NodeId /*node*/, const facts::BehindPrograms& f) {
     pipeline.programs = f;
     return Ruling::Noted();
@@ -252,7 +253,7 @@ struct TraceCompleteness {
     const auto has_caught_up = [&](core::NodeId node) {
       return !logs.store_is_shared() && (!closing || stored[node] != closing->stored[node]);
     };
-    if (logs.answers() != nullptr && suspects.empty()) rulings.push_back(JudgeFinalAnswers(logs, has_caught_up));
+    if (logs.answers() != nullptr && suspects.empty()) rulings.push_back(FinalAnswers::Judge(logs, has_caught_up));
     return rulings;
   }
 
@@ -344,7 +345,7 @@ REGISTER_INVARIANT(
     "Alpern & Schneider, Defining liveness, with a time bound", facts::SpanEmitted, facts::SpanConfirmed,
     facts::SpanDropped, facts::SpanAcknowledged, facts::SpanStored, facts::StoreEmptied, facts::Crashed, facts::InCore,
     facts::TimeToSettle, facts::Closing, facts::Restarted, facts::BehindPrograms, facts::ExportAcknowledged,
-    facts::SpanRefused);
+    facts::SpanRefused, facts::StoreKeepsSpans);
 
 }  // namespace
 }  // namespace invariants::trace_completeness

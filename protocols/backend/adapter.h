@@ -13,6 +13,7 @@
 #include <variant>
 
 #include "protocols/backend/backend.h"
+#include "protocols/backend/span_walk.h"
 #include "protocols/collector/messages.h"
 #include "protocols/collector/reading.h"
 #include "protocols/core/env.h"
@@ -23,28 +24,11 @@
 #include "protocols/tracing/decision.h"
 
 namespace backend::inline shipped {
-namespace internal {
 
-// Calls `f` with each span anywhere in a message or record.
-template <class T, class F>
-void ForEachSpanIn([[maybe_unused]] const T& value, [[maybe_unused]] F& f) {
-  if constexpr (std::is_same_v<T, Span>) {
-    f(value);
-  } else if constexpr (core::SelfFingerprinting<T> || std::is_convertible_v<const T&, std::string_view>) {
-    return;
-  } else if constexpr (core::VariantLike<T>) {
-    core::Visit([&f](const auto& held) { ForEachSpanIn(held, f); }, value);
-  } else if constexpr (core::PairLike<T>) {
-    ForEachSpanIn(value.first, f);
-    ForEachSpanIn(value.second, f);
-  } else if constexpr (core::OptionalLike<T>) {
-    if (value.has_value()) ForEachSpanIn(*value, f);
-  } else if constexpr (core::RangeLike<T>) {
-    for (const auto& element : value) ForEachSpanIn(element, f);
-  } else if constexpr (core::Aggregate<T>) {
-    core::ForEachField(value, [&f](const auto& field) { ForEachSpanIn(field, f); });
-  }
-}
+template <class Node>
+class Env;
+
+namespace internal {
 
 struct Size {
   std::uint32_t nodes = 3;
@@ -83,7 +67,7 @@ struct TypesOf {
   using Timer = typename decltype(OfTimer())::type;
 };
 
-template <class Own>
+template <class Node, class Own = typename TypesOf<Node>::Config>
 struct ConfigOf : Own {
   static_assert(
       requires(Own own) { own.nodes; }, "a backend's Config has the field `std::uint32_t nodes`");
@@ -108,6 +92,7 @@ struct ConfigOf : Own {
     core::Needs needs;
     if constexpr (requires(Own own) { own.Needs(); }) needs = Own::Needs();
     needs.answers = Promised();
+    needs.answers->drains = requires(Node & node, Env<Node> & env) { node.Drain(env); };
     return needs;
   }
   [[nodiscard]] bool OwesService(const core::Healthy& healthy) const {
@@ -176,6 +161,10 @@ class Env {
   [[nodiscard]] core::WallTime wall() const { return env_.wall(); }
   std::uint64_t Draw(std::uint64_t bound) { return env_.Draw(bound); }
 
+  void Sometimes(bool holds, const auto& name) const { env_.Sometimes(holds, name); }
+  [[nodiscard]] bool FaultPoint(const auto& name) const { return env_.FaultPoint(name); }
+  void Log(const auto&... parts) const { env_.Log(parts...); }
+
  private:
   void Tell(const QueryId& id, collector::TraceAnswer answer) {
     env_.Reply({core::ClientId{core::Number(id.reader)}, id.number}, {std::nullopt, std::move(answer)});
@@ -188,7 +177,7 @@ class Env {
 template <class Node>
 struct Adapter {
   using OwnTypes = internal::TypesOf<Node>;  // see sim::World::Parts
-  using Config = internal::ConfigOf<typename OwnTypes::Config>;
+  using Config = internal::ConfigOf<Node>;
   struct Request {
     tracing::Batch command;
   };
@@ -293,6 +282,17 @@ struct Adapter {
   template <class M, class F>
   static void ForEachSpan(const M& message, F f) {
     internal::ForEachSpanIn(message, f);
+  }
+  // These two serve sim/observers/span_search.h.
+  template <class T>
+  static bool HasSpan(const T& value, const core::Fingerprint& content) {
+    bool has_span = false;
+    ForEachSpan(value, [&](const Span& span) { has_span |= internal::IsSpan(span, content); });
+    return has_span;
+  }
+  template <class Places>
+  void FindSpan(const core::Fingerprint& content, Places& places) const {
+    internal::FindSpanIn(node, "", content, places);
   }
 };
 

@@ -22,6 +22,7 @@
 
 #include "protocols/core/needs.h"
 #include "protocols/core/pool.h"
+#include "protocols/core/probes.h"
 #include "protocols/core/types.h"
 #include "protocols/tracing/span.h"
 

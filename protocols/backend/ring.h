@@ -9,6 +9,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdint>
+#include <span>
 #include <string_view>
 #include <utility>
 #include <variant>
@@ -16,6 +17,7 @@
 #include "protocols/backend/backend.h"
 #include "protocols/backend/ring/config.h"
 #include "protocols/backend/ring/view.h"
+#include "protocols/core/fingerprint_map.h"
 
 namespace ring::inline shipped {
 
@@ -60,6 +62,17 @@ struct Attempts {
   }
 };
 
+// Appends those that are absent. `more` has no span twice.
+inline void AddNew(const backend::Spans& more, backend::Spans& spans) {
+  if (std::ranges::equal(more, spans, {}, &backend::Span::content, &backend::Span::content)) return;
+  core::List<core::Fingerprint> known;
+  for (const backend::Span& span : spans) known.push_back(span.content);
+  std::ranges::sort(known);
+  for (const backend::Span& span : more) {
+    if (!std::ranges::binary_search(known, span.content)) spans.push_back(span);
+  }
+}
+
 struct Node {
   using Config = ring::Config;
   using Message = std::variant<Push, Pushed, CancelPush, Find, Found, Gossip>;
@@ -88,6 +101,7 @@ struct Node {
   };
 
   core::Map<backend::TraceId, backend::Spans> traces;
+  core::FingerprintMap<core::None> further_spans;  // of large traces; see Keep
   backend::Spans unflushed;
   core::List<Arrived> arrived;
   View view;
@@ -112,6 +126,7 @@ struct Node {
   void Drain(auto& env) {
     wanted = env.config().unregister == Switch::kOn ? State::kLeft : State::kLeaving;
     arrived.clear();
+    env.Sometimes(!unflushed.empty(), "a ring member drains with spans in its memory"_name);
     Flush(env);
     Beat(env);
     Tell(env);
@@ -139,7 +154,7 @@ struct Node {
   // --- the distributor (dskit's ring.DoBatch) ------------------------------------------------
 
   void On(const backend::Export& m, auto& env) {
-    if (!IsReady(env)) return env.Refuse(m.id);
+    if (!IsReady(env) || env.FaultPoint("distributor refuses an export"_name)) return env.Refuse(m.id);
     core::Map<backend::TraceId, backend::Spans> by_trace;
     for (const backend::Span& span : m.spans) by_trace[span.trace].push_back(span);
     Writing write{m.id, {env.now(), env.now()}, {}, {}};
@@ -201,7 +216,7 @@ struct Node {
     const auto member = std::ranges::lower_bound(open.members, from);
     if (member == open.members.end() || *member != from) return;
     open.members.erase(member);
-    for (const backend::Span& span : m.spans) AddNew(span, spans);
+    AddNew(m.spans, spans);
     if (--open.sizes[env.config().ZoneOf(from)] > 0 || --open.zones_needed > 0) return;
     env.Answer(id, spans);
     reads.erase(known);
@@ -236,8 +251,10 @@ struct Node {
     const Now now = NowOf(env);
     for (std::uint32_t number = 0; config.forget_after && number < config.nodes; ++number) {
       const core::NodeId member{number};
-      if (member != env.self() && view.Age(member, now, config) / *config.forget_after > config.heartbeat_timeout)
+      if (member != env.self() && view.Age(member, now, config) / *config.forget_after > config.heartbeat_timeout) {
+        if (view.StateOf(member) != State::kLeft) env.Log("forgets ", member, ", whose heartbeat is too old");
         view.Put(member, {view.entries[number].stamp, State::kLeft}, now);
+      }
     }
   }
 
@@ -248,12 +265,16 @@ struct Node {
       env.Send(core::NodeId{(core::Number(env.self()) + 1 + (first + told) % others) % nodes}, Gossip{view.entries});
   }
 
-  static bool AddNew(const backend::Span& span, backend::Spans& spans) {
-    if (std::ranges::count(spans, span.content, &backend::Span::content) > 0) return false;
+  // A search of the trace is quicker for the usual few spans.
+  bool Keep(const backend::Span& span) {
+    constexpr std::size_t kFewSpans = 32;
+    backend::Spans& spans = traces[span.trace];
+    const std::span few(spans.data(), std::min(spans.size(), kFewSpans));
+    if (std::ranges::count(few, span.content, &backend::Span::content) > 0) return false;
+    if (few.size() == kFewSpans && !further_spans.TryEmplace(span.content).second) return false;
     spans.push_back(span);
     return true;
   }
-  bool Keep(const backend::Span& span) { return AddNew(span, traces[span.trace]); }
 
   void Ingest(auto& env) {
     const bool was_flushed = unflushed.empty();
@@ -263,7 +284,7 @@ struct Node {
       }
       env.Send(from, Pushed{push.request});  // it waits for a write of this step
     }
-    if (env.config().ack == Ack::kDisk) return Flush(env);
+    if (env.config().ack == Ack::kDisk || env.FaultPoint("ingester flushes early"_name)) return Flush(env);
     if (was_flushed && !unflushed.empty()) env.Arm(Timer::kFlush, env.config().flush);
   }
   void Flush(auto& env) {
@@ -281,6 +302,7 @@ struct Node {
     for (const core::NodeId member : read.open.members) env.Send(member, Find{number, read.id.trace});
   }
   static void GiveUp(const Writing& write, auto& env) {
+    env.Sometimes(!write.lacking.empty(), "a ring's export times out without a quorum"_name);
     if (!write.lacking.empty()) env.Refuse(write.id);
   }
   static void GiveUp(const Reading& read, auto& env) { env.Fail(read.id); }

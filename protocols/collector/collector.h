@@ -223,6 +223,21 @@ struct NodeOf {
         message);
   }
 
+  // Whether one of the substrate's own messages or records has the span.
+  static constexpr bool kSeeksSpans = HidesStore<Substrate>;
+  template <class Variant>
+  static bool HasSpan(const Variant& value, const core::Fingerprint& content) {
+    bool has_span = false;
+    core::Visit(
+        [&]<class T>([[maybe_unused]] const T& held) {
+          if constexpr (core::AlternativeOf<T, typename Substrate::Message> ||
+                        core::AlternativeOf<T, typename Substrate::Record>)
+            has_span = Substrate::HasSpan(held, content);
+        },
+        value);
+    return has_span;
+  }
+
   template <class F>
   void ForEachBacklog(const Config& config, F&& f) const requires facts::HasBacklogs<Substrate> {
     substrate.ForEachBacklog(config.substrate, f);

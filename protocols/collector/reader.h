@@ -1,8 +1,10 @@
 // Reader: the part of an application that queries the backend for its own traces, as Grafana's tempo-vulture does.
 //
-// It follows a trace from the moment at which its root span is acknowledged. Each pause is about as long as the trace
-// is old, so a trace may be queried after 0, 0.2, 0.4, 0.7 and 1.3 s. After the load has ended, every trace is queried
-// at least ten times during the time to settle. Each query of a trace goes to the next node.
+// The seed draws a sample of the traces. A reader follows each from the moment at which its root span is acknowledged.
+// Each pause is about as long as the trace is old, so a trace may be queried after 0, 0.2, 0.4, 0.7 and 1.3 s. After
+// the load has ended, it is queried at least ten times during the time to settle. Each query goes to the next node.
+//
+// One reader also sends the queries of the audit.
 //
 // A reader neither waits for an answer nor judges it (invariants/answer_view.h does). It resumes its traces after a
 // crash, or else a loss in them would go unseen.
@@ -10,11 +12,13 @@
 
 #include <algorithm>
 #include <cstdint>
+#include <optional>
 #include <span>
 #include <tuple>
 
 #include "protocols/collector/messages.h"
 #include "protocols/collector/reading.h"
+#include "protocols/core/chooser.h"
 #include "protocols/core/facts/query_facts.h"
 #include "protocols/core/list.h"
 
@@ -26,12 +30,16 @@ struct Reader {
   core::List<Followed> followed;  // a heap: the first is due next
   core::LocalTime turn{};         // from then on, it may follow one more trace
   std::uint64_t query{};          // the number of the last one
+  std::optional<core::LocalTime> audit_due{};
 
   // Numbers count from the start time, so that an incarnation repeats none of an earlier one.
   template <class Env>
   [[gnu::cold]] void Start(Env& env) {
     Reading& reading = *env.config().reading;
-    turn = env.now() + reading.between_traces * (core::Number(env.self()) % reading.readers);
+    if (reading.turns)
+      turn = env.now() + reading.turns->between_traces * (core::Number(env.self()) % reading.turns->readers);
+    if (!reading.auditing) reading.auditing = env.self();
+    if (reading.auditor != nullptr && reading.auditing == env.self()) audit_due = env.now();
     query = static_cast<std::uint64_t>(env.now().time_since_epoch().count());
     env.Announce(reading.rules);
     if (reading.whole_within != core::AnswerPromise::kInTheEnd)
@@ -39,15 +47,14 @@ struct Reader {
     if (reading.taken.size() <= core::Number(env.self())) reading.taken.resize(core::Number(env.self()) + 1);
     followed = reading.taken[core::Number(env.self())];
     std::make_heap(followed.begin(), followed.end(), IsDueLater);
-    if (!followed.empty()) On(ReaderTimer{}, env);
+    if (!followed.empty() || audit_due) On(ReaderTimer{}, env);
   }
 
   template <class Env>
   [[gnu::cold]] void OnAcknowledged(std::span<const tracing::SpanSummary> spans, Env& env) {
     const std::size_t before = followed.size();
     for (const tracing::SpanSummary& span : spans) {
-      if (!span.valid || IsValid(span.parent) || !HasTurn(env)) continue;
-      turn += env.config().reading->between_traces * env.config().reading->readers;
+      if (!span.valid || IsValid(span.parent) || !Takes(span.trace, env)) continue;
       followed.push_back(
           {env.now(), env.now(), span.trace, static_cast<std::uint32_t>(env.Draw(env.config().collectors))});
       env.config().reading->taken[core::Number(env.self())].push_back(followed.back());
@@ -59,16 +66,23 @@ struct Reader {
   template <class Env>
   [[gnu::cold]] void On(ReaderTimer timer, Env& env) {
     const core::LocalTime now = env.now();
-    while (followed.front().due <= now) {
+    while (!followed.empty() && followed.front().due <= now) {
       std::pop_heap(followed.begin(), followed.end(), IsDueLater);
       Followed& next = followed.back();
-      env.Announce(facts::TraceQueried{ToFact(next.trace), ++query, core::NodeId{next.node}});
-      env.Send(core::NodeId{next.node}, TraceQuery{query, next.trace});
+      Ask(next.trace, core::NodeId{next.node}, false, env);
       next.node = (next.node + 1) % env.config().collectors;
       next.due = NextQuery(next.since, env);
       std::push_heap(followed.begin(), followed.end(), IsDueLater);
     }
-    env.Arm(timer, {followed.front().due - now, followed.front().due - now});
+    if (audit_due && *audit_due <= now) {
+      core::List<Auditor::Query> due;
+      audit_due = now + env.config().reading->auditor->TakeDue(due);
+      for (const auto& [trace, node] : due) Ask(trace, node, true, env);
+    }
+    constexpr core::LocalTime kNever = core::LocalTime::max();
+    const core::Duration pause =
+        std::min(followed.empty() ? kNever : followed.front().due, audit_due.value_or(kNever)) - now;
+    env.Arm(timer, {pause, pause});
   }
 
   template <class Env>
@@ -85,10 +99,27 @@ struct Reader {
     return std::tie(a.due, a.since, a.trace, a.node) > std::tie(b.due, b.since, b.trace, b.node);
   }
 
-  // The readers take turns, so that their traces are spread evenly over the load. An unused turn is kept.
   template <class Env>
-  [[nodiscard]] bool HasTurn(const Env& env) const {
-    return turn <= env.now() && turn.time_since_epoch() < env.config().reading->turns_end;
+  void Ask(tracing::TraceId trace, core::NodeId node, bool is_audit, Env& env) {
+    env.Announce(facts::TraceQueried{ToFact(trace), ++query, node, is_audit});
+    env.Send(node, TraceQuery{query, trace});
+  }
+
+  // The draw is named by the trace, so neither its place in an export nor its application matters.
+  template <class Env>
+  bool Takes(tracing::TraceId trace, Env& env) {
+    constexpr std::uint32_t kOfSample = 2;  // beside the draws of Env and of the load
+    constexpr std::uint64_t kAll = 1'000'000'000;
+    Reading& reading = *env.config().reading;
+    if (reading.turns) {
+      if (turn > env.now() || turn.time_since_epoch() >= reading.turns->end) return false;
+      turn += reading.turns->between_traces * reading.turns->readers;
+      return true;
+    }
+    const core::Fingerprint key = core::FingerprintOf(trace);
+    const std::uint64_t drawn =
+        env.node_context().chooser->Choose({core::Purpose::kNode, 0, kOfSample, key.high}, kAll);
+    return drawn < reading.followed_per_billion && reading.is_taken.TryEmplace(key).second;
   }
 
   template <class Env>

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 
 #include "protocols/core/facts/query_facts.h"
 #include "protocols/core/fingerprint_map.h"
@@ -33,17 +34,39 @@ struct Followed {
   std::uint32_t node{};  // that is asked next
 };
 
+// Chooses the queries of the audit (tools/binding/audit.h). One reader sends them.
+class Auditor {
+ public:
+  struct Query {
+    tracing::TraceId trace;
+    core::NodeId node{};  // counted among those that take queries
+  };
+  // Appends the queries that are due, and returns the time until the next call.
+  virtual core::Duration TakeDue(core::List<Query>& due) = 0;
+
+ protected:
+  ~Auditor() = default;
+};
+
 // Each run has its own.
 struct Reading {
   facts::ReaderStarted rules;
-  core::Duration whole_within{};    // as in core::AnswerPromise
-  std::uint32_t readers = 1;        // the applications with root spans
-  core::Duration between_traces{};  // that any of them follows
-  core::Duration turns_end{};       // when the last span is emitted
+  core::Duration whole_within{};         // as in core::AnswerPromise
+  std::uint32_t followed_per_billion{};  // of the traces
+  // A seed file from before 0.6.0 has no audit, and its readers take turns in place of that draw.
+  struct Turns {
+    std::uint32_t readers = 1;        // the applications with root spans
+    core::Duration between_traces{};  // that any of them follows
+    core::Duration end{};             // when the last span is emitted
+  };
+  std::optional<Turns> turns{};
   core::Duration first_pause{};
   core::Duration settle{};
   TraceIndex index{};
-  core::List<core::List<Followed>> taken{};  // by node: all its traces, as at their first queries
+  core::List<core::List<Followed>> taken{};     // by node: all its traces, as at their first queries
+  core::FingerprintMap<core::None> is_taken{};  // a trace may have several root spans
+  Auditor* auditor = nullptr;
+  std::optional<core::NodeId> auditing{};  // the first reader that starts
 };
 
 // For facts::SpanReturned. It is never 0.

@@ -62,6 +62,17 @@ core::Duration CallTree::Work(const GeneratedConfig& config) const {
   return work.min + core::Duration{FromKey(key, kOfWork, LengthsIn(work))};
 }
 
+std::uint64_t RequestsWithin(core::Duration time, const GeneratedConfig& config) {
+  constexpr std::uint64_t kTrees = 64;
+  if (config.services == 0) return 0;
+  if (config.spans_per_second == 0)
+    return static_cast<std::uint64_t>(2 * time / std::max(config.every.min + config.every.max, core::Duration{1}));
+  std::uint64_t spans = 0;
+  for (std::uint64_t key = 0; key < kTrees; ++key) spans += SpansEmittedBy({key, config.depth}, config);
+  const auto milliseconds = static_cast<std::uint64_t>(time / std::chrono::milliseconds(1));
+  return milliseconds * config.spans_per_second / std::milli::den * kTrees / spans;
+}
+
 tracing::TraceId TraceIdFor(std::uint64_t key) {
   const core::Fingerprint bits = core::FingerprintOf(key);
   return {bits.high, std::max<std::uint64_t>(bits.low, 1)};

@@ -31,6 +31,9 @@ struct CallTree {
   [[nodiscard]] std::uint64_t Details(const GeneratedConfig& config) const { return config.rich ? key | 1 : 0; }
 };
 
+// About how many requests enter the system in this time.
+std::uint64_t RequestsWithin(core::Duration time, const GeneratedConfig& config);
+
 // Valid ids that look random.
 tracing::TraceId TraceIdFor(std::uint64_t key);
 tracing::SpanId SpanIdFor(std::uint64_t key, core::LocalTime start, std::uint64_t operation);

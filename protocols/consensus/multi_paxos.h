@@ -795,6 +795,7 @@ struct NodeOf {
     if (!one.IsCaughtUp(replica.applied)) AskWhatWasChosen(one.ahead, env);
     if (std::holds_alternative<Candidate>(role)) return;
     if (LacksChosenValuesForLong(env)) return StepDown(env);
+    if (env.FaultPoint("leader steps down"_name)) return StepDown(env);
     // A leader that does not hear from a majority may have been deposed, so it steps down.
     const Leader& leader = std::get<Leader>(role);
     if (env.now() - std::max(leader.since, HeardByMajority(leader, env)) >= env.config().election_timeout.max) {
@@ -1011,6 +1012,7 @@ struct NodeOf {
     taken.reset();
     Log rest = log;
     rest.DropUpTo(whole.index, {});  // the values that we accepted there need not be the chosen ones
+    env.Sometimes(!rest.entries.empty(), "a Paxos acceptor keeps votes beyond a snapshot that it installs"_name);
     const Index index = whole.index;
     Persist(Checkpoint{promised, std::max(decided, index), std::move(whole), std::move(rest)}, env);
     replica.GiveUpWaiting(env);  // the snapshot does not show whether it includes the pending requests

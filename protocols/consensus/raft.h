@@ -629,6 +629,7 @@ struct NodeOf {
 
   void OnHeartbeatDue(Env& env) {
     ArmLeader(Timer::kHeartbeat, env.config().heartbeat, env);
+    if (env.FaultPoint("leader steps down"_name)) return StepDown(env);
     BeginRound(env);
   }
 
@@ -749,6 +750,7 @@ struct NodeOf {
     Persist(Truncated{index}, env);
     env.Announce(facts::LogTruncated{index});
     if (memberships.size() < known) Announce(memberships.back(), env);
+    env.Sometimes(memberships.size() < known, "a Raft follower discards a change of the members"_name);
   }
 
   // --- commit and execution ---------------------------------------------------------------------
@@ -804,6 +806,7 @@ struct NodeOf {
     taken.reset();
     Log rest = log;
     const bool agrees = log.Holds(whole.index) && TermAt(whole.index) == whole.epoch;
+    env.Sometimes(agrees, "a Raft follower installs a snapshot that its log holds"_name);
     if (!agrees) rest.entries.clear();
     rest.DropUpTo(whole.index, whole.epoch);
     Persist(Checkpoint{{term, voted_for}, std::move(whole), std::move(rest)}, env);

@@ -421,6 +421,7 @@ struct NodeOf {
     // Every leader's history holds all committed transactions. Never truncate them for a leader that lacks them.
     if (!Agrees(m.index, m.zxid) || m.index < commit) return Look(env);
     std::get<Following>(role).stage = Stage::kSyncing;
+    env.Sometimes(m.index < history.last(), "a ZAB follower truncates its history"_name);
     if (m.index >= history.last()) return;
     Persist(Truncated{m.index + 1}, env);
     env.Announce(facts::LogTruncated{m.index + 1});
@@ -743,6 +744,7 @@ struct NodeOf {
   void FollowerTicks(Env& env) {
     auto* following = std::get_if<Following>(&role);
     if (following == nullptr) return;
+    if (env.FaultPoint("follower leaves its leader"_name)) return Look(env);
     const bool serving = following->stage == Stage::kServing;
     if (++following->silent >= (serving ? env.config().sync_limit : env.config().init_limit)) return Look(env);
     following->session.ForEachDue([&](const auto& message) { env.Send(following->leader, message); });

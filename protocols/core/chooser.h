@@ -44,6 +44,7 @@ enum class Purpose : std::uint8_t {
   kDisk,          // the behaviour of a failing disk; subject: the node, object: which decision
   kWork,          // how long a slow node takes for an event; subject: the node
   kRefusal,       // whether a node must refuse a request; subject: the fault, object: the node
+  kFaultPoint,    // whether a node takes one; subject: its name, object: the node
 };
 
 struct ChoiceName {
@@ -91,7 +92,7 @@ class Seeded final : public Chooser {
     return Fold(word ^ 0x1D8E4E27C47D124F, 0xEB44ACCAB455D165);
   }
 
-  static constexpr std::uint64_t kPurposes = static_cast<std::uint64_t>(Purpose::kRefusal) + 1;
+  static constexpr std::uint64_t kPurposes = static_cast<std::uint64_t>(Purpose::kFaultPoint) + 1;
   std::uint64_t seed_ = 0;
   std::uint64_t keys_[kPurposes];  // the seed's part of a word, for each purpose
 };

@@ -39,7 +39,8 @@ struct Details {
   std::vector<std::string> stack{};  // becomes sim::Violation::stack
   std::uint64_t crash_event = 0;     // in which the process died; 0: none did
 
-  bool is_hopeless = false;  // of an undecided ruling: no further time, of the run or of a search, can decide it
+  bool is_hopeless = false;      // of an undecided ruling: no further time, of the run or of a search, can decide it
+  bool is_short_answer = false;  // an answer of the first of `nodes` lacks `span`
 };
 
 }  // namespace core

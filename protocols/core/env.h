@@ -18,7 +18,9 @@
 #include "protocols/core/fields.h"
 #include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
+#include "protocols/core/probes.h"
 #include "protocols/core/process.h"
+#include "protocols/core/text.h"
 #include "protocols/core/types.h"
 #include "protocols/core/variants.h"
 
@@ -115,6 +117,7 @@ struct NodeContext {
   std::uint64_t* draws = nullptr;        // how many draws this node has made in this run
   const Admission* admission = nullptr;  // null: every request is served
   const Devices* devices = nullptr;      // null: the disk has room, and every link is open
+  const Probes* probes = nullptr;        // null: no fault point is taken, and nothing is counted or logged
 };
 
 template <class N>
@@ -140,6 +143,26 @@ class Env {
   // Whether this node must refuse the current request, and how. Each call counts as one request.
   std::optional<Refusal> Refuse() {
     return node_context_.admission == nullptr ? std::nullopt : node_context_.admission->Refuse(*node_context_.chooser);
+  }
+
+  // Asserts that some run of a campaign gets here with a true condition: `Sometimes(!log.empty(), "…"_name)`.
+  template <class Name>
+  void Sometimes(bool holds, const Name& /*name*/) const {
+    if (node_context_.probes != nullptr)
+      node_context_.probes->Sometimes(internal::kProbe<N, Probe::Kind::kSometimes, Name>, holds);
+  }
+  // Whether to take a rare branch that is always allowed: `if (FaultPoint("…"_name)) return StepDown(env);`. It is true
+  // only while the fault fault_point names it, and never on a real server.
+  template <class Name>
+  [[nodiscard]] bool FaultPoint(const Name& /*name*/) const {
+    return node_context_.probes != nullptr &&
+           Rarely(node_context_.probes->Takes(internal::kProbe<N, Probe::Kind::kFaultPoint, Name>));
+  }
+  // Adds a line to a recording or to a server's log. Its parts become text only then, as by core::Texts.
+  template <class... Parts>
+  void Log(const Parts&... parts) const {
+    if (node_context_.probes != nullptr && Rarely(node_context_.probes->HasLog()))
+      node_context_.probes->Log(Texts(parts...));
   }
 
   // Appends to the journal. Durable fields change only through the node's Replay, so the usual call is `Replay(record);
@@ -333,6 +356,7 @@ template <class Inner, class Outer, class OnReply>
 // or fact to the outer node's type. Replies go to `on_reply`, where the outer node interprets them.
 template <class Inner, class Outer, class Step, class OnReply>
 void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& step, OnReply&& on_reply) {
+  static_cast<void>(&internal::kIncludesProbes<Outer, Inner>);
   internal::BorrowedEffects<Inner> borrowed;
   Effects<Inner>& effects = *borrowed;
   Env<Inner> env(outer.node_context(), config, effects);

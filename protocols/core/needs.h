@@ -28,12 +28,16 @@ struct AnswerPromise {
   Duration whole_within = kInTheEnd;
   // The end is at least this long after the faults. The backend's timeouts and links give a horizon too.
   Duration horizon{};
-  // How many different nodes may crash or stop during a run. With more, nothing is promised.
+  // How many different nodes may crash during a run. With more, nothing is promised.
   std::uint32_t crashes = kAny;
   // How many nodes may be gone for good, with their disks, while the others still serve every export and query.
   std::uint32_t lost_nodes = 0;
   // False: it serves only while its wall clocks are about right, so a swarm moves no clock.
   bool survives_wrong_clocks = true;
+  // False: answers may lack the spans of a node that has stopped gracefully, until it returns.
+  bool whole_during_stops = true;
+  // A graceful stop is no crash once the node has drained. The binding sets this for a node with `Drain`.
+  bool drains = false;
 };
 
 struct Needs {

@@ -12,6 +12,7 @@ thread_local bool prints_field_names = true;
 
 WithoutFieldNames::WithoutFieldNames() : before_(std::exchange(prints_field_names, false)) {}
 WithoutFieldNames::~WithoutFieldNames() { prints_field_names = before_; }
+bool WithoutFieldNames::IsOn() { return !prints_field_names; }
 
 void AppendNumber(std::string& out, std::uint64_t value) {
   char digits[20];

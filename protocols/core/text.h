@@ -146,6 +146,8 @@ class WithoutFieldNames {
   WithoutFieldNames(const WithoutFieldNames&) = delete;
   WithoutFieldNames& operator=(const WithoutFieldNames&) = delete;
 
+  static bool IsOn();
+
  private:
   bool before_;
 };

@@ -223,7 +223,7 @@ struct NodeOf {
     env.Arm(Timer::kTell, env.config().pause);
     inquiries.OnTimer();
     transfers.OnTimer();
-    DropStable(env);
+    if (!env.FaultPoint("stable updates are kept"_name)) DropStable(env);
     if (env.config().nodes > 1) AskFor(turn.Next(env), env);
     for (const auto& client : local.waiting) AskToKeep(client, env);
   }
@@ -293,6 +293,7 @@ struct NodeOf {
   void TakeState(const Missing& whole, Env& env) {
     transfers.Answered();
     const VectorClock progress = convergence::Unmarked(whole.delivered);
+    env.Sometimes(!Progress().Covers(progress), "a causal broadcast member takes another's whole state"_name);
     if (Progress().Covers(progress)) return;
     convergence::Store<Machine> theirs;
     convergence::DataByDot<Machine> both = kept;

@@ -163,6 +163,7 @@ struct NodeOf {
 
  private:
   void Spread(const Update& update, Env& env) {
+    if (env.config().rumours && env.FaultPoint("rumour dies"_name)) return;
     for (std::uint32_t told = 0; told < env.config().rumours.value_or(0) && env.config().nodes > 1; ++told) {
       env.Send(convergence::OtherNode(env.Draw(env.config().nodes - 1), env), Rumour{update});
     }
@@ -170,6 +171,8 @@ struct NodeOf {
   // Sends the client's write to the nodes that are not known to have it.
   void AskToKeep(const convergence::Waiting<Machine>& client, Env& env) {
     const auto update = replica().store().standing.find(client.dot);
+    env.Sometimes(update == replica().store().standing.end(),
+                  "a gossip write is superseded while its client waits"_name);
     if (update == replica().store().standing.end()) return;  // superseded: the later update is on its way to them
     convergence::ForEachMissing(client, env, [&](NodeId other) { env.Send(other, Rumour{update->second}); });
   }

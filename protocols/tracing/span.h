@@ -19,6 +19,7 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/core/fingerprint.h"
+#include "protocols/core/list.h"
 #include "protocols/core/types.h"
 
 namespace core {
@@ -67,6 +68,25 @@ struct SpanSummary {
   // trace and span id are nonzero and have the right length; the parent id has the right length or is empty
   bool valid{};
   bool operator==(const SpanSummary&) const = default;
+};
+
+// For core::Text: ids are hexadecimal, and a long list of spans is only counted. The trails of seed files keep every
+// field.
+void AppendText(std::string& text, TraceId id);
+void AppendText(std::string& text, SpanId id);
+void AppendText(std::string& text, const SpanSummary& span);
+void AppendText(std::string& text, const core::List<SpanSummary>& spans);
+
+// While it exists, this thread prints a list with a span of this id as "[3 spans, among them this one]".
+class SpanInFocus {
+ public:
+  explicit SpanInFocus(SpanId id);
+  ~SpanInFocus();
+  SpanInFocus(const SpanInFocus&) = delete;
+  SpanInFocus& operator=(const SpanInFocus&) = delete;
+
+ private:
+  SpanId before_;
 };
 
 // Filler at the end of generated spans. It counts in every size, but takes memory only if the bytes are read.

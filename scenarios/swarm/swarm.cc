@@ -15,6 +15,7 @@
 #include "scenarios/swarm/swarm_faults.h"
 #include "scenarios/swarm/swarm_open_tiers.h"
 #include "scenarios/swarm/swarm_programs.h"
+#include "scenarios/swarm/swarm_promise.h"
 #include "scenarios/swarm/swarm_rare_settings.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "scenarios/swarm/swarm_tiers.h"
@@ -173,6 +174,9 @@ class Swarm {
     } else {
       DrawFaults(chooser_, Conditions(), scenario_);
     }
+    if (scenario_.traces().has_readers() && !protocol_.is_compared)
+      DrawStormWithinPromise(chooser_, Conditions(), needs_.answers.value_or(core::AnswerPromise{}), given_, scenario_);
+    if (!protocol_.is_compared) DrawFaultPoints(chooser_, Conditions(), scenario_);
     scenario_.clear_swarm();
     return std::move(scenario_);
   }
@@ -611,23 +615,20 @@ void Swarm::DrawExporter(Stream& draw, Duration schedule, Duration timeout, faul
   exporter.MergeFrom(given);
 }
 
-// A fault beyond the backend's promise would leave most of the run's answers unjudged.
+// A fault beyond the backend's promise would leave the run's answers unjudged; see also swarm_promise.h.
 void Swarm::DrawReaders() {
   Stream draw = Of("readers");
   faultline::scenarios::Readers& readers = *scenario_.mutable_traces()->mutable_readers();
   readers.set_traces(static_cast<std::uint32_t>(draw.Magnitude(20, 200)));
   readers.set_first_pause(core::FormatDuration(std::max<Duration>(draw.Length(timeout_ / 50, timeout_ / 2), 1ms)));
   readers.set_timeout(core::FormatDuration(std::min<Duration>(4 * DrawTimeout(draw), 24h)));
+  readers.set_unread(draw.OneOf(std::array{"25%", "25%", "25%", "50%", "75%", "100%"}));
   readers.MergeFrom(given_.traces().readers());
   if (!needs_.answers || protocol_.is_compared) return;
   if (!needs_.answers->survives_wrong_clocks) SpareClocks(scenario_);
-  const bool spares_processes = readers.crashes().empty() && needs_.answers->crashes == 0 && draw.Chance(75);
-  const bool spares_disks = spares_processes || (readers.lost_nodes().empty() && needs_.answers->lost_nodes == 0);
+  if (!readers.lost_nodes().empty() || needs_.answers->lost_nodes > 0) return;
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
-    const sim::FaultTraits& traits = kind->traits;
-    const bool stops = traits.stop != sim::FaultTraits::Stop::kNone || traits.disk != sim::FaultTraits::Disk::kIntact;
-    if ((spares_processes && stops) || (spares_disks && traits.loses_synced_data()))
-      scenario_.mutable_swarm()->add_without(std::string(kind->name));
+    if (kind->traits.loses_synced_data()) scenario_.mutable_swarm()->add_without(std::string(kind->name));
   }
 }
 

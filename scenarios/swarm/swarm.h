@@ -23,9 +23,10 @@ namespace scenarios {
 // The shortest settle time that a swarm draws, in timeouts. No correct protocol has needed that long.
 inline constexpr std::uint64_t kFewestTimeouts = 10;
 
-// The names of a protocol's types of facts and messages, and of its declared states.
+// The names of a protocol's types of facts and messages, of its declared states, and of its fault points.
 struct SwarmNames {
   std::span<const std::string> facts{}, messages{}, states{};
+  std::vector<std::string> fault_points{};
 };
 
 // Everything that a swarm knows about its protocol. Only `configure` is required.

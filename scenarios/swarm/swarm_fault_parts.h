@@ -40,7 +40,7 @@ inline void AddHandovers(core::Between period, core::Duration pace, Scenario& sc
 
 // Each type has the same chance, however seldom it occurs. So windows begin at moments that a clock would miss.
 inline void DrawTrigger(Stream& draw, const StormConditions& conditions, faultline::scenarios::Fault& fault) {
-  const auto& [facts, messages, states] = conditions.names;
+  const auto& [facts, messages, states, fault_points] = conditions.names;
   if (facts.empty() && messages.empty()) return;
   const std::size_t type = draw(facts.size() + messages.size());
   const core::Duration after =

@@ -393,6 +393,27 @@ void DrawFaults(core::Chooser& chooser, const StormConditions& conditions, Scena
   Storm(chooser, conditions, scenario).Draw();
 }
 
+// Some rules of liveness judge no node while one of its points is on, so most runs have none.
+void DrawFaultPoints(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
+  const std::vector<std::string>& points = conditions.names.fault_points;
+  Stream draw(chooser, "fault points");
+  const Duration warm_up = core::ParseDuration(scenario.run().warm_up()).value_or(Duration{});
+  if (points.empty() || !AllowsFault(scenario, sim::kFaultPointKind) || warm_up >= conditions.storm || !draw.Chance(25))
+    return;
+  const std::string& first = points[draw(points.size())];
+  for (const std::string& point : points) {
+    Stream part(chooser, "fault point " + point);
+    if (!part.Chance(30) && point != first) continue;
+    Fault& fault = *scenario.add_faults();
+    fault.set_kind(std::string(sim::kFaultPointKind));
+    fault.set_at(core::FormatDuration(warm_up));
+    fault.set_lasts(core::FormatDuration(conditions.storm - warm_up));
+    fault.add_targets(part.Chance(70) ? "all" : "any");
+    SetFaultParameter(sim::kFaultPointName, point, fault);
+    SetFaultParameter("chance", part.OneOf(std::array{"2%", "10%", "25%", "25%", "60%"}), fault);
+  }
+}
+
 void DrawFaultsOutsideCluster(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario) {
   const auto& tiers = scenario.traces().tiers();
   const bool limits_skew = !scenario.expect().max_clock_skew().empty() ||

@@ -24,6 +24,8 @@ struct StormConditions {
 
 // Appends to the scenario's faults. The rest of the scenario must have been drawn.
 void DrawFaults(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario);
+// Turns some of the protocol's fault points on, in some runs.
+void DrawFaultPoints(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario);
 // Adds faults of applications and of the tiers' links, as far as the scenario's limits on skew and losses allow.
 void DrawFaultsOutsideCluster(core::Chooser& chooser, const StormConditions& conditions, Scenario& scenario);
 

@@ -94,7 +94,7 @@ const FaultKind rolling_restart{
     .begin = Begin,
     .end = End,
     .tick = Tick,
-    .beyond = "a swarm draws shutdowns one by one",
+    .beyond = "a swarm draws shutdowns one by one, and this only in a run with readers",
     .traits = {.stop = FaultTraits::Stop::kShutdown, .stops_in_window = true, .needs_whole_window = true}};
 
 }  // namespace sim::faults::of_rolling_restart

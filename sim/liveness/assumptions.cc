@@ -227,4 +227,12 @@ constexpr Assumption kCallersMoveOn{"callers_move_on", "callers without workload
                                     "A caller that stays with a removed or lagging member rightly keeps failing.",
                                     [](const Plan& plan) { return !plan.workload.sticky && !plan.regional_exports; }};
 
+constexpr Assumption kWithinPromise{"within_promise", "no more crashed nodes than traces.readers.crashes allows",
+                                    "A backend promises nothing after more crashes.",
+                                    [](const Plan& /*plan*/) { return true; }};
+
+constexpr Assumption kNoGracefulStop{"no_graceful_stop", "a run without a graceful stop, or a traces.readers.promise",
+                                     "This backend's answers may lack the spans of a stopped node until it returns.",
+                                     [](const Plan& /*plan*/) { return true; }};
+
 }  // namespace sim

@@ -91,4 +91,8 @@ extern const Assumption kPatientCallers;
 extern const Assumption kAnswerBeforeTimeout;
 extern const Assumption kCallersMoveOn;
 
+// --- a backend with readers; only the run can break these (promise_watch.h) ---
+extern const Assumption kWithinPromise;
+extern const Assumption kNoGracefulStop;
+
 }  // namespace sim

@@ -252,16 +252,15 @@ Duration QueuedRequestOf(const Plan& plan) {
   return RequestOf(plan).longest + 2 * WaitAt(CallersLink(plan), plan) + 4 * WaitAt(plan.peer, plan);
 }
 
-// An exchange has four packets. Once a burst has begun, only its end lets an exchange succeed.
-std::uint32_t AttemptsUnderLoss(const LinkPlan& link) {
+// Once a burst has begun, only its end lets an exchange succeed.
+std::uint32_t AttemptsUnderLoss(const LinkPlan& link, std::uint32_t packets_of_exchange) {
   constexpr std::uint32_t kMostAttempts = 1000;
-  constexpr int kPackets = 4;
   const auto unless = [](Ratio chance, std::uint64_t parts) {
     return parts * (Ratio::kBillion - chance.parts_per_billion) / Ratio::kBillion;
   };
   const bool has_bursts = link.loss_burst != LossBurst{};
   std::uint64_t succeeds = has_bursts ? link.loss_burst.ends.parts_per_billion : Ratio::kBillion;
-  for (int packet = 0; packet < kPackets; ++packet)
+  for (std::uint32_t packet = 0; packet < packets_of_exchange; ++packet)
     succeeds = unless(link.loss, unless(link.corrupt, unless(link.loss_burst.begins, succeeds)));
   std::uint64_t all_fail = Ratio::kBillion;
   for (std::uint32_t attempts = 1; attempts <= kMostAttempts; ++attempts) {

@@ -78,7 +78,7 @@ core::Duration QueuedRequestOf(const Plan& plan);
 
 // So many exchanges in a row all fail on this link less than once in a billion tries. 1: it loses nothing. 0: there is
 // no such number. For example, a loss of 1 % takes 7 attempts, and one of 10 % takes 20.
-std::uint32_t AttemptsUnderLoss(const LinkPlan& link);
+std::uint32_t AttemptsUnderLoss(const LinkPlan& link, std::uint32_t packets_of_exchange = 4);
 // The same for a request, on the worse of its links.
 std::uint32_t AttemptsOfRequest(const Plan& plan);
 // How much longer a member may need to fetch the whole state, for each span in it.

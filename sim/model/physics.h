@@ -18,6 +18,7 @@
 #include "protocols/core/types.h"
 #include "sim/model/clock.h"
 #include "sim/model/disk.h"
+#include "sim/model/fault_points.h"
 #include "sim/model/network.h"
 #include "sim/own_states.h"
 #include "sim/plan.h"
@@ -216,6 +217,7 @@ struct Physics {
   ServiceRule owes_service;                     // replaces `quorum`, except in the disk budget
   OwnStates own_states;
   bool members_rejoin = false;  // with a new disk and by themselves, since the protocol has no leader that adds them
+  FaultPoints fault_points;
 };
 
 // Chooses the disks that the budget does not protect. An application's disk is always protected: it has no replica.

@@ -81,6 +81,10 @@ std::string TextOf(const Entry& entry) {
       return Texts("an operator asks ", node, " to ", entry.type, " ", entry.peer);
     case Kind::kRevised:
       return Texts(node, " gets ") + content;
+    case Kind::kLog:
+      return Texts(node, " logs: ") + content;
+    case Kind::kFaultPoint:
+      return Texts(node, " takes the fault point \"", entry.type, "\"");
     case Kind::kStormEnds:
       return "the fault phase is over, the healed nodes are" + (content.empty() ? "" : " " + content);
   }

@@ -56,10 +56,12 @@ struct Entry {
     kFaultMoves,
     kFaultContinues,
     kFaultEnds,
-    kOrder,      // type: the operator's wish; peer: the member that it concerns
-    kRevised,    // content: the parameter with its value
-    kStormEnds,  // content: the core
-    kOfMachine,  // content: a whole sentence; detail
+    kOrder,       // type: the operator's wish; peer: the member that it concerns
+    kRevised,     // content: the parameter with its value
+    kStormEnds,   // content: the core
+    kOfMachine,   // content: a whole sentence; detail
+    kLog,         // content: the node's own line
+    kFaultPoint,  // type: the name of one that the node takes
   };
 
   Kind kind{};

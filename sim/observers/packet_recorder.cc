@@ -2,10 +2,11 @@
 
 namespace sim {
 
-void PacketRecorder::Send(std::uint32_t from, std::uint32_t to, std::string text, core::Duration now,
-                          const MessageCounts& counts) {
+void PacketRecorder::Send(std::uint32_t from, std::uint32_t to, std::string text, const void* content,
+                          core::Duration now, const MessageCounts& counts) {
   EndSend(counts);
   packets_.push_back({.from = from, .to = to, .sent = event_, .end = now, .text = std::move(text)});
+  if (mark_) packets_.back().with_span = mark_(content);
   before_send_ = counts;
 }
 

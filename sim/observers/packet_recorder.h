@@ -4,9 +4,11 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -19,8 +21,12 @@ namespace sim {
 // A packet in flight is identified by its kind and slot, as in causes.h.
 class PacketRecorder {
  public:
+  // Gives Timeline::Packet::with_span for a packet's content.
+  void MarkWith(std::function<std::string_view(const void* content)> mark) { mark_ = std::move(mark); }
+
   // The current event sends a packet. `counts` are the network's counts before the send.
-  void Send(std::uint32_t from, std::uint32_t to, std::string text, core::Duration now, const MessageCounts& counts);
+  void Send(std::uint32_t from, std::uint32_t to, std::string text, const void* content, core::Duration now,
+            const MessageCounts& counts);
   // A copy of that packet is in flight. A packet without a copy is lost, and the change in the counts shows how.
   void Carry(std::size_t kind, std::uint32_t slot, core::Duration arrival);
   void Deliver(std::size_t kind, std::uint32_t slot, core::Duration now);
@@ -35,6 +41,7 @@ class PacketRecorder {
  private:
   void EndSend(const MessageCounts& counts);
 
+  std::function<std::string_view(const void* content)> mark_;
   std::uint64_t event_ = 0;
   std::vector<Timeline::Packet> packets_;
   std::optional<MessageCounts> before_send_;         // while the last packet has no copy

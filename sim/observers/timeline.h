@@ -46,7 +46,8 @@ struct Timeline {
     std::string text;   // empty once delivered: the event has it
     bool copy = false;  // the network made it from the previous packet
     bool slow = false;  // its delivery took over twice the link's longest latency, including any wait at the receiver
-    bool before_sync = false;  // records that its sender had written earlier were not yet durable when it left
+    bool before_sync = false;      // records that its sender had written earlier were not yet durable when it left
+    std::string_view with_span{};  // its type, if it is a backend's own message and has TimelineOptions::span
   };
 
   // From this event on the node is in this state: "leader", "down".

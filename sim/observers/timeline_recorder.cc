@@ -114,6 +114,9 @@ TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const Timeline
       journals_(shape.nodes),
       outputs_(shape.nodes) {
   engine_.KeepPackets();
+  // A run with spans has no clients, so all of its packets are messages.
+  if (options.span)
+    engine_.packets().MarkWith([this](const void* message) { return watched_.TypeWith(message, *options_.span); });
   // A picture limits its run to the known length.
   constexpr std::uint64_t kMostReserved = 2'100'000;
   if (last_event <= kMostReserved) timeline_.events.reserve(last_event + 1);

@@ -40,6 +40,7 @@ const std::map<std::string, Parameters, std::less<>>& Harmless() {
       {"disk_slow", {{"times", "1"}}},
       {"disk_stall", {{"by", "0s"}}},
       {"export_refusal", {{"chance", "0%"}}},
+      {"fault_point", {{"name", "leader steps down"}, {"chance", "0%"}}},
       {"hazard", {{"chance", "0%"}, {"every", "1ms"}}},
       {"header_damage", {{"chance", "0%"}}},
       {"latent_sector_error", {{"records", "0"}}},

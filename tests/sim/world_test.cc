@@ -206,8 +206,9 @@ TEST(Faults, EveryKindReportsWindowsAndEffects) {
     EXPECT_EQ(report.faults[0].kind, kind->name);
     EXPECT_GT(report.faults[0].windows, 0u) << kind->name;
     // Raft requests no bounds on the time, so none can be wrong. It also receives no exported spans and no calls.
-    const bool unnoticed =
-        kind->name == "clock_bound_violated" || kind->name == "export_refusal" || kind->name == "header_damage";
+    // No fault point is named.
+    const bool unnoticed = kind->name == "fault_point" || kind->name == "clock_bound_violated" ||
+                           kind->name == "export_refusal" || kind->name == "header_damage";
     EXPECT_EQ(report.faults[0].effects == 0, unnoticed) << kind->name;
     EXPECT_FALSE(report.violation) << kind->name << ": " << report.violation->explanation;
   }

@@ -91,6 +91,18 @@ void ExcludeUnusedComponents(const collector::Traffic& traffic, Excluder& exclud
   exclude.Unless<facts::SpanAdjusted>(some_tier(adjusts), kAdjustingTier);
 }
 
+// trace-completeness can still judge a store that it sees.
+std::vector<sim::Exclusion> OfPromise(const sim::Plan& plan) {
+  using invariants::TagOf;
+  if (!plan.readers) return {};
+  std::vector<sim::Exclusion> provisional{{TagOf<facts::QueryAnswered>(), &sim::kWithinPromise}};
+  if (!plan.needs.answers) return provisional;
+  provisional.push_back({TagOf<facts::StoreKeepsSpans>(), &sim::kWithinPromise});
+  if (!plan.needs.answers->whole_during_stops && plan.readers->whole_within != core::AnswerPromise::kInTheEnd)
+    provisional.push_back({TagOf<facts::WholeAnswersPromised>(), &sim::kNoGracefulStop});
+  return provisional;
+}
+
 }  // namespace
 }  // namespace exclusions
 
@@ -120,7 +132,8 @@ std::vector<sim::Exclusion> ExclusionsOf(const sim::Plan& plan, const KindOfRun&
 }
 
 std::vector<sim::Exclusion> ProvisionalExclusionsOf(const sim::Plan& plan) {
-  std::vector<sim::Exclusion> provisional;
+  std::vector<sim::Exclusion> provisional = exclusions::OfPromise(plan);
+  if (plan.programs) return provisional;
   for (const Guarantee& guarantee : Guarantees()) {
     for (const sim::Assumption* assumption : guarantee.assumes) {
       const bool may_break = (assumption == &sim::kShortQueues && plan.peer.bandwidth != 0) ||

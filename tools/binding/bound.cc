@@ -125,7 +125,9 @@ Vocabulary VocabularyOf(Names names) {
     names.facts = names.facts.first(names.facts.size() - 1);
   return {{names.facts.begin(), names.facts.end()},
           {names.messages.begin(), names.messages.end()},
-          {names.states.begin(), names.states.end()}};
+          {names.states.begin(), names.states.end()},
+          {},
+          names.probes};
 }
 
 std::vector<const FactType*> AddressesOf(std::span<const FactType> types) {
@@ -268,14 +270,19 @@ void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const 
     run.spans->read += recorded.batch.spans().size();
 }
 
+invariants::Monitor& WatchForAudit(const CollectorsRun& run, const invariants::internal::Seats& panel) {
+  return run.audit->Watch(panel);
+}
+
 void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
                   const CollectorsRun& run) {
   if (logs.answers() == nullptr || run.timed == nullptr) return;
   run.timed->queries = QueryCountsOf(*logs.answers(), logs.ledger().index(), now);
   if (!run.plan->needs.answers) return;
   const std::uint64_t read = run.spans->read;
-  *run.spans = tally.CountsWithout(logs.answers()->NeverReturned(), logs);
+  *run.spans = tally.CountsByAnswers(logs);
   run.spans->read = read;
+  if (run.tiers != nullptr) run.tier_counts->traces = run.tiers->CountsByAnswers(logs);
 }
 
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
@@ -289,6 +296,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   plan->workload.clients = 0;
   plan->hops = HopsOf(*job.traffic, *plan);
   plan->settle_needed = sim::SettleNeeded(*plan);
+  MakeTimeForAudit(*plan);
   const auto& topology = job.traffic->tiers.topology;
   plan->storm = std::max(plan->storm, collector::ReplayLength(*job.traffic));
   const auto assignment = std::make_shared<collector::Assignment>(collector::Assign(*job.traffic));
@@ -301,6 +309,9 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
                     assignment,
                     &spans};
   run.reading = ReadingOf(*plan, *job.traffic, *assignment);
+  const std::unique_ptr<TraceAudit> audit = AuditOf(*plan, job.seed, run.reading.get());
+  run.audit = audit.get();
+  if (audit) run.options.extras.asks_for_time = [&audit] { return audit->AsksForTime(); };
   std::optional<sim::SpanCounts> spans_after_loss;
   run.spans_after_loss = &spans_after_loss;
   std::optional<TierTally> tiers;

@@ -21,6 +21,9 @@
 namespace collector::inline shipped {
 struct Reading;
 }
+namespace tools {
+class TraceAudit;
+}
 namespace tools::witness {
 class Witness;
 }
@@ -91,8 +94,11 @@ struct CollectorsRun : PreparedRun {
   SpanTimer* timer = nullptr;
   sim::ServiceLevels* timed = nullptr;            // with a timer, filled by FinishTimer
   std::shared_ptr<collector::Reading> reading{};  // null: there are no readers
+  TraceAudit* audit = nullptr;
 };
-// Adds `queries` to `run.timed`. A hidden store has lost the spans that no final answer has.
+// For a run with an audit: returns the observer that the panel must get.
+invariants::Monitor& WatchForAudit(const CollectorsRun& run, const invariants::internal::Seats& panel);
+// Adds `queries` to `run.timed`. A hidden store has lost the spans that the audit misses.
 void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
                   const CollectorsRun& run);
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
@@ -108,6 +114,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
 struct Names {
   std::span<const std::string_view> facts, messages;
   std::span<const std::string_view> states{};
+  core::ProbeList& (*probes)() = nullptr;
 };
 // See Protocol.
 struct BoundProtocol {

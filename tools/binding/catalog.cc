@@ -39,6 +39,15 @@ void AddUnlisted(Protocol protocol) {
   Unlisted()[name] = std::move(protocol);
 }
 
+std::vector<std::string> Vocabulary::FaultPoints() const {
+  std::vector<std::string> names;
+  if (probes == nullptr) return names;
+  for (const core::Probe& point : probes().OfKind(core::Probe::Kind::kFaultPoint)) {
+    if (names.empty() || names.back() != point.name) names.emplace_back(point.name);
+  }
+  return names;
+}
+
 const Protocol* FindProtocol(std::string_view name) {
   for (const auto* protocols : {&All(), &Unlisted()}) {
     if (const auto found = protocols->find(name); found != protocols->end()) return &found->second;

@@ -17,6 +17,7 @@
 #include "protocols/core/host.h"
 #include "protocols/core/needs.h"
 #include "protocols/core/order.h"
+#include "protocols/core/probes.h"
 #include "scenarios/swarm/draws.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -57,8 +58,12 @@ struct Parameter {
 // The facts and messages of a protocol that can trigger a fault.
 struct Vocabulary {
   std::vector<std::string> facts, messages;
-  std::vector<std::string> states{};   // the node's `kStateNames`, which a fault can target
-  std::vector<std::string> actions{};  // these also trigger faults, and may have a pattern
+  std::vector<std::string> states{};       // the node's `kStateNames`, which a fault can target
+  std::vector<std::string> actions{};      // these also trigger faults, and may have a pattern
+  core::ProbeList& (*probes)() = nullptr;  // not yet complete when a protocol is added
+
+  // Sorted, and each once.
+  [[nodiscard]] std::vector<std::string> FaultPoints() const;
 };
 
 struct FactType;

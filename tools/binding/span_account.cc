@@ -15,6 +15,8 @@
 namespace tools {
 namespace {
 
+constexpr std::string_view kSpanDelivery = "span-delivery";
+
 bool HasRunToItsEnd(const sim::Plan& plan, const sim::Report& report) {
   return report.cut_short.empty() && report.simulated >= plan.storm + plan.settle;
 }
@@ -33,17 +35,15 @@ facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& l
           .longest = delays.LongestEnded()};
 }
 
-// A hidden store shows its losses only in the traces that were queried, so the true share may exceed the limit.
-void DoubtSampledLosses(std::string_view limit, sim::Report& report) {
-  const sim::SpanCounts& spans = *report.spans;
-  if (!spans.account->lost.contains({"cluster", "not_returned"})) return;
-  const std::uint64_t queried = report.levels->queries.value().traces;
-  const auto monitor = std::ranges::find(report.monitors, limit, &sim::MonitorReport::name);
-  if (queried >= spans.traces || monitor == report.monitors.end() || monitor->outcome != sim::Outcome::kHolds) return;
-  monitor->outcome = sim::Outcome::kInconclusive;
-  monitor->undecided = monitor->is_hopeless = true;
-  monitor->explanation = core::Texts("the backend lost spans, and only ", queried, " of ", spans.traces,
-                                     " traces were queried: raise traces.readers.traces");
+// Lost disks may excuse the protocol, but they do not lift the scenario's own limit. Nor does a short answer.
+bool HasLossesToJudge(const sim::Plan& plan, const sim::Report& report) {
+  const sim::SpanAccount& account = *report.spans->account;
+  const auto is_of_cluster = [](const auto& loss) { return loss.first.first == "cluster"; };
+  if (!plan.max_dropped || !plan.awaits_late_spans) return false;
+  if (account.unknown == 0 && std::ranges::none_of(account.lost, is_of_cluster)) return false;
+  const auto own = std::ranges::find(report.monitors, kSpanDelivery, &sim::MonitorReport::name);
+  return !report.violation ||
+         (plan.needs.answers && own != report.monitors.end() && own->outcome != sim::Outcome::kViolated);
 }
 
 }  // namespace
@@ -69,6 +69,8 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
     backend.stored -= std::min(backend.stored, spans);
     backend.lost[cause] += spans;
   }
+  backend.unknown = account.unknown;
+  backend.stored -= std::min(backend.stored, account.unknown);
   if (backend.name != "backend")  // a tier's store takes its place
     report.spans->stored = report.spans->acknowledged = backend.stored;
   account.stored = backend.stored;
@@ -104,21 +106,18 @@ void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
   }
   if (const std::optional<sim::LateSpans>& late = report.levels->late_spans)
     judge(kSpanDelay, DelaysOf(plan, *report.levels), late->latest);
-  // Lost disks may excuse the protocol, but they do not lift the scenario's own limit.
-  const auto is_of_cluster = [](const auto& loss) { return loss.first.first == "cluster"; };
-  if (plan.max_dropped && plan.awaits_late_spans && !report.violation &&
-      std::ranges::any_of(spans.account->lost, is_of_cluster)) {
-    judge("span-delivery", facts::LossesCounted{spans.emitted, spans.lost, plan.max_dropped->parts_per_billion},
+  if (HasLossesToJudge(plan, report)) {
+    judge(kSpanDelivery,
+          facts::LossesCounted{spans.emitted, spans.lost, plan.max_dropped->parts_per_billion, spans.account->unknown,
+                               spans.account->in_flight},
           report.levels->queries ? report.levels->queries->a_missing_span : std::nullopt);
-    DoubtSampledLosses("span-delivery", report);
   }
   if (const std::optional<sim::Ratio> limit = plan.max_partial_traces) {
     const sim::TraceCounts& traces = report.tiers ? report.tiers->traces : spans.fates;
     judge("partial-traces",
           facts::PartialTracesCounted{spans.traces, traces.whole, traces.partial, traces.in_flight,
-                                      limit->parts_per_billion},
+                                      limit->parts_per_billion, traces.unknown},
           spans.account->a_missing_part);
-    DoubtSampledLosses("partial-traces", report);
   }
   if (const std::optional<sim::Ratio> limit = plan.max_duplicated)
     judge("duplicate-spans",

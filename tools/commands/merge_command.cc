@@ -145,7 +145,7 @@ class Merge {
   bool Found(const std::string& cause) const {
     for (const auto& [campaign, results] : campaigns_) {
       for (const auto& [run, finding] : results.findings) {
-        if (finding.cause == cause) return true;
+        if (finding.cause == cause || finding.former_cause == cause) return true;
       }
     }
     return false;

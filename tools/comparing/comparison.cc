@@ -82,6 +82,7 @@ void Add(const sim::SpanCounts& from, sim::SpanCounts& to) {
   for (const auto& [reason, spans] : from.dropped) to.dropped[reason] += spans;
   if (!from.account) return;
   if (!to.account) to.account.emplace();
+  to.account->unknown += from.account->unknown;
   for (const auto& [cause, spans] : from.account->lost) to.account->lost[cause] += spans;
 }
 

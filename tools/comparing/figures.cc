@@ -490,7 +490,7 @@ constexpr Figure kFigures[] = {
      {"delay of traces until", "whole", "longest"}},
     {"failed_queries_ppm", "queries that fail", kShare, kHigher, kFelt, kAlarm, &FailedQueries},
     {"promise_lapsed_runs", "runs beyond the promise", kCount, kHigher, kFelt, kAlarm,
-     [](Of of) { return Field(of.levels.queries, &sim::QueryCounts::lapses); }},
+     [](Of of) { return If(of.levels.queries.has_value(), of.levels.runs_beyond_promise); }},
 
     // Spans and traces.
     {"spans_lost",
@@ -510,6 +510,8 @@ constexpr Figure kFigures[] = {
      kCauses},
     {"acknowledged_spans_lost", "acknowledged spans lost", kCount, kHigher, kFelt, kAlarm,
      [](Of of) { return OfSpans(of, of.summary.spans.acknowledged_lost); }, "spans.account.acknowledged_lost"},
+    {"spans_unknown", "spans of unknown fate", kCount, kHigher, kSymptom, kAlarm,
+     [](Of of) { return If(of.levels.queries.has_value(), of.summary.spans.unknown); }},
     {"spans_in_flight", "spans in flight at the end", kCount, kHigher, kSymptom, kAlarm,
      [](Of of) { return OfSpans(of, of.levels.spans_in_flight); }, "spans.account.in_flight"},
     {"spans_not_acknowledged", "spans not acknowledged", kCount, kHigher, kFelt, kAlarm, &NotArrived<kAcknowledged>},
@@ -539,6 +541,8 @@ constexpr Figure kFigures[] = {
      [](Of of) { return OfSpans(of, of.levels.traces.lost); }, "traces.lost"},
     {"traces_in_flight", "traces in flight", kCount, kHigher, kSymptom, kDetail,
      [](Of of) { return OfSpans(of, of.levels.traces.in_flight); }, "traces.in_flight"},
+    {"traces_unknown", "traces of unknown fate", kCount, kHigher, kSymptom, kDetail,
+     [](Of of) { return If(of.levels.queries.has_value(), of.levels.traces.unknown); }},
     {"traces_split", "traces split", kCount, kHigher, kSymptom, kRow,
      [](Of of) { return If(of.levels.has_decisions, of.levels.traces.split); }, "traces.split"},
     {"traces_late", "traces late", kCount, kHigher, kSymptom, kRow,
@@ -698,6 +702,10 @@ std::string ScopeOf(const ServiceTotal& service) {
   return scope;
 }
 
+// These may be higher if the fate of some spans is unknown.
+constexpr auto kOfLosses = std::to_array<std::string_view>(
+    {"spans_lost", "spans_lost_at", "acknowledged_spans_lost", "traces_partial", "traces_lost"});
+
 // Reads one figure in each of its scopes.
 class Reader {
  public:
@@ -726,7 +734,8 @@ class Reader {
     const Value value = figure_.value(of_);
     if (!value) return;
     const bool is_pending = value == kPending;
-    readings_.push_back({&figure_, std::move(scope), is_pending ? Reading::kNever : *value, is_pending});
+    readings_.push_back({&figure_, std::move(scope), is_pending ? Reading::kNever : *value, is_pending,
+                         of_.summary.spans.is_lower_bound() && std::ranges::count(kOfLosses, figure_.name) > 0});
   }
 
   void ReadRegions() {

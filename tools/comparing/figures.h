@@ -77,6 +77,7 @@ struct Reading {
   std::string scope{};  // "writes", "region:ap", "region:ap.writes", "hop:backend"; empty: the whole
   std::uint64_t value = 0;
   bool is_pending = false;  // with kNever: the run ended, and the spans were not lost
+  bool is_lower_bound = false;
 
   [[nodiscard]] std::string Key() const;
   [[nodiscard]] std::string Label() const;       // "longest outage (region ap)"

@@ -132,6 +132,10 @@ void LevelTotals::Add(const sim::Report& report) {
   if (report.behind) longest_lag = std::max(longest_lag, report.behind->length);
   if (report.effort) level_totals::Add(report.effort->bytes, bytes_between_nodes);
   if (report.service && (TakesRequests(report) || report.spans)) level_totals::AddServices(report, *this);
+  if (const std::optional<core::Duration> at = report.beyond_promise) {
+    ++runs_beyond_promise;
+    first_beyond_promise = std::min(first_beyond_promise.value_or(*at), *at);
+  }
   if (!report.levels) return;
   if (report.levels->delays) level_totals::Add(*report.levels->delays, delays ? *delays : delays.emplace());
   if (report.levels->queries) (queries ? *queries : queries.emplace(sim::QueryCounts{})).Add(*report.levels->queries);

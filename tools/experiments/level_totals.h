@@ -60,6 +60,8 @@ struct LevelTotals {
   core::Duration longest_lag{};
   std::optional<std::uint64_t> stored_bytes{}, bytes_between_regions{}, bytes_between_nodes{};
   std::optional<sim::QueryCounts> queries{};
+  std::uint64_t runs_beyond_promise = 0;
+  std::optional<core::Duration> first_beyond_promise{};  // in any run
 
   void Add(const sim::Report& report);
 };

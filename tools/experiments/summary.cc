@@ -117,6 +117,7 @@ void Summary::Add(const sim::Report& report) {
   if (const std::string why = Unfinished(report); !why.empty() && unfinished++ == 0) why_unfinished = why;
   const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
   sim::AddAssertionCounts(programs.assertions, assertions);
+  sim::AddAssertionCounts(report.assertions, assertions);
   if (!programs.unsupported.empty()) ++unsupported[programs.unsupported];
   for (const sim::programs::NodeReport& node : programs.nodes) {
     starts += node.starts;

@@ -187,6 +187,22 @@ void CheckMessages(NameCheck& check, const std::string& list, const Faults& faul
   }
 }
 
+// A seed file may name a point that a fix has removed.
+void CheckFaultPoints(NameCheck& check, const std::string& list, const std::vector<sim::FaultPlan>& faults,
+                      const Vocabulary& known) {
+  for (std::size_t i = 0; i < faults.size() && known.probes != nullptr; ++i) {
+    if (faults[i].kind != sim::kFaultPointKind) continue;
+    const auto name = std::ranges::find(faults[i].params, sim::kFaultPointName, &core::Parameter::key);
+    const std::vector<std::string> points = known.FaultPoints();
+    if (points.empty()) {
+      check.Add(absl::StrCat(list, "[", i, "].kind"), absl::NotFoundError("these nodes never call env.FaultPoint"));
+    } else {
+      check.Check(absl::StrCat(list, "[", i, "].params.name"), "fault point",
+                  name == faults[i].params.end() ? "" : name->value, points);
+    }
+  }
+}
+
 template <class Faults>
 void CheckStates(NameCheck& check, const std::string& list, const Faults& faults, const Vocabulary& known) {
   for (std::size_t i = 0; i < faults.size(); ++i) {
@@ -339,6 +355,7 @@ absl::Status CheckNames(const scenarios::LoadedScenario& scenario, const std::st
     if (plan.windows) CheckTriggers(check, "windows", *plan.windows, known, protocol->ways);
     CheckMessages(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckMessages(check, "windows", *plan.windows, known);
+    CheckFaultPoints(check, prefix + "faults", plan.faults, known);
     CheckStates(check, prefix + "faults", plan.faults, known);
     if (plan.windows) CheckStates(check, "windows", *plan.windows, known);
   }

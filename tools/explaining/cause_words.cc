@@ -18,6 +18,8 @@ std::string FrozenWordsOf(const sim::Entry& entry) {
     case Kind::kRunStarts:
     case Kind::kClosingBegins:
     case Kind::kNothing:
+    case Kind::kLog:
+    case Kind::kFaultPoint:
       return "";
     case Kind::kMessage:
     case Kind::kRequest:

@@ -10,6 +10,7 @@
 #include "invariants/consistency/check.h"
 #include "invariants/traits.h"
 #include "protocols/core/text.h"
+#include "protocols/tracing/span.h"
 #include "sim/node_crash.h"
 #include "sim/observers/causality.h"
 #include "sim/programs/plan.h"
@@ -17,10 +18,12 @@
 #include "tools/explaining/cause_words.h"
 #include "tools/explaining/fact_phrases.h"
 #include "tools/explaining/folding.h"
+#include "tools/explaining/lost_span.h"
 #include "tools/explaining/mistake.h"
 #include "tools/explaining/protocol_story.h"
 #include "tools/explaining/released_recordings.h"
 #include "tools/explaining/story.h"
+#include "tools/explaining/way_lines.h"
 #include "tools/explaining/wire_story.h"
 #include "tools/support/number_text.h"
 #include "tools/support/workers.h"
@@ -103,7 +106,10 @@ class Explainer {
 
   // The story of an early mistake ends there.
   void FindCauseEvent(sim::Violation& violation) {
-    const std::optional<Mistake> mistake = FindMistake(Limited(how_.max_events), seed_, violation);
+    way_ = story::FindLoss(Limited(how_.max_events), seed_, violation);
+    const std::optional<Mistake> mistake =
+        way_ ? Mistake{core::NodeId{way_->loss->node}, way_->loss->time, way_->loss->event, way_->loss->answered}
+             : FindMistake(Limited(how_.max_events), seed_, violation);
     told_.event_to_debug = mistake ? mistake->first_event : violation.event;
     if (!mistake) return;
     cause_event_ = mistake->last_event;
@@ -180,12 +186,21 @@ class Explainer {
       timeline.differences = timeline.outputs = true;
       timeline.whole = how_.all;
     }
+    const bool follows_span = subjects.found && subjects.found->is_alone;
+    if (follows_span && !way_) way_ = story::FindWay(Limited(limit), seed_, subjects.found->content, std::nullopt);
+    if (follows_span && way_) timeline.span = way_->span;
+    if (subjects.found) subjects.found->has_way = timeline.span.has_value();
+    const tracing::SpanInFocus focus({follows_span ? subjects.found->span : 0});
     const auto record = [&](invariants::Monitor* observer) { return Record(limit, timeline, observer); };
     const std::string invariant = first->violation && question_.empty() ? first->violation->monitor : "";
     absl::StatusOr<sim::Report> report = subjects.found
                                              ? story::NoteSpans(record, drawn_, *subjects.found, last, notes_)
                                              : story::NoteFacts(record, drawn_, invariant, last, notes_);
-    if (report.ok()) KeepExplanation(*first, *report);
+    if (!report.ok()) return report;
+    KeepExplanation(*first, *report);
+    if (!timeline.span || !report->timeline) return report;
+    story::AddWay(*way_, *report, notes_);
+    if (way_->loss) told_.losing_step = story::CauseWordsOf(*way_, *report->timeline);
     return report;
   }
 
@@ -415,6 +430,7 @@ class Explainer {
   Experiment drawn_;  // by a swarm
   RecordedHistory recorded_;
   story::Story notes_;
+  std::optional<story::SpanWay> way_;
   std::optional<std::uint64_t> cause_event_;
   std::uint64_t last_ = 0;        // the event at which the explanation ends
   std::set<std::uint64_t> seen_;  // events
@@ -434,6 +450,7 @@ absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t 
 }
 
 std::uint64_t EventToDebug(const Experiment& experiment, const sim::Report& report) {
+  if (const auto way = story::FindLoss(experiment, report.seed, *report.violation)) return way->loss->event;
   const std::optional<Mistake> mistake = FindMistake(experiment, report.seed, *report.violation);
   return mistake ? mistake->first_event : report.violation->event;
 }

@@ -87,6 +87,7 @@ struct Explanation {
   std::optional<facts::TraceId> first_trace{};
   std::uint64_t event_to_debug = 0;  // as EventToDebug gives it
   std::uint64_t last_event = 0;  // of the story: the one that broke the rule, even if the violation is reported later
+  std::string losing_step{};     // of a backend's span, as in lost_span.h; empty: the violation has none
 
   // The violating event without node names, such as "hears from RequestVote" (cause_words.h). Empty if the violation
   // was found by the final check, since the last event is then arbitrary.

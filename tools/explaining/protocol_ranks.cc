@@ -50,7 +50,7 @@ class FactRanker : Ranking {
     if (ending_.is_of_limit) return RankLimit();
     if (ending_.is_violation) named_ = RequireVerdict(ViolatingEvent());
     story().trace ? RankSpans() : RankFactsAndRequests();
-    if (ending_.is_violation || ending_.is_asked_for) RankSteps();
+    if ((ending_.is_violation && !story().has_way) || ending_.is_asked_for) RankSteps();
     Award(beside_named_, kBesideNamed);
     for (const std::size_t at : Latest([](const Line& line) { return line.rank > 0; })) Involve(at);
     RankFaults();
@@ -61,8 +61,10 @@ class FactRanker : Ranking {
     Award(roles, story().trace ? Scores{kEssential, kLeaders.step} : kLeaders);
     if (ending_.is_violation) RankCheckpoints();
     for (Line& line : lines()) {
-      if (story().trace && line.is_step && line.detail != Detail::kStep && !IsSuspect(line)) line.effects.clear();
+      if (story().trace && line.is_step && line.detail != Detail::kStep && (!IsSuspect(line) || story().has_way))
+        line.effects.clear();
     }
+    RankOwnLines();
     // Many faults must not crowd out the steps.
     const std::size_t faults = Latest([](const Line& line) { return line.rank > 0 && IsFault(line); }).size();
     if (ending_.tells_effects && faults > 2) story().most_explained += std::min(2 * (faults - 2), kMostExtraLines);
@@ -109,6 +111,7 @@ class FactRanker : Ranking {
     Prefer(way, IsLoss);
     Prefer(way, [](const Line& line) { return line.is_heard; });
     Award(way, kSpans);
+    if (story().has_way) Require(Latest([](const Line& line) { return line.is_heard; }), kProof);
     for (const std::size_t at : way) {
       if (IsLoss(lines()[at])) blamed_.insert(lines()[at].lanes.begin(), lines()[at].lanes.end());
     }
@@ -342,6 +345,27 @@ class FactRanker : Ranking {
   [[nodiscard]] bool IsSuspect(const Line& line) const {
     if (suspects_.empty()) return !story().trace;
     return std::ranges::any_of(line.lanes, [&](Lane lane) { return suspects_.contains(lane); });
+  }
+
+  // The log of the chosen steps, and their fault points. Each other point gets its last line.
+  void RankOwnLines() {
+    constexpr std::size_t kMostOfStep = 2;
+    const auto is_own = [](const Line& line) { return line.kind == Kind::kLog || line.detail == Detail::kFaultPoint; };
+    std::map<std::uint64_t, std::pair<int, std::size_t>> steps;  // by event: its best rank, and its own lines so far
+    for (const std::size_t at : Latest([](const Line& line) { return line.rank > 0; }))
+      steps[lines()[at].event].first = std::max(steps[lines()[at].event].first, lines()[at].rank);
+    std::set<std::string_view> told;
+    Places points;
+    for (const std::size_t at : Latest(is_own)) {
+      const auto step = steps.find(lines()[at].event);
+      if (step == steps.end() || ++step->second.second > kMostOfStep) continue;
+      Raise(at, step->second.first - 1);
+      if (lines()[at].detail == Detail::kFaultPoint && told.insert(lines()[at].type).second) points.push_back(at);
+    }
+    for (const std::size_t at : Latest([](const Line& line) { return line.detail == Detail::kFaultPoint; })) {
+      if (told.insert(lines()[at].type).second) points.push_back(at);
+    }
+    Award(points, kNearFaults);
   }
 
   // --- faults ---

@@ -41,12 +41,13 @@ class ProtocolReader : LineReader {
     story().programs.resize(timeline().nodes + timeline().clients);
     story().subject = std::move(notes.subject);
     story().trace = std::move(notes.trace);
-    story().most_explained = kLinesOfProtocols;
+    story().has_way = notes.has_way;
+    story().most_explained = notes.has_way ? kUsualLines : kLinesOfProtocols;
     if (const auto* invariant = report.violation ? invariants::Find(report.violation->monitor) : nullptr) {
       const std::unique_ptr<invariants::Monitor> monitor = invariant->make();
       for (const invariants::FactTag tag : monitor->Facts()) heard_.insert(monitor->NameOf(tag));
     }
-    GroupLostPackets();
+    if (!story().has_way) GroupLostPackets();
   }
 
   Story Read() {
@@ -57,6 +58,7 @@ class ProtocolReader : LineReader {
       for (const sim::Entry& entry : timeline().events[number].entries) ReadEntry(entry);
       AddLostRecords();
       ReadNotes();
+      ReadLog();
       ReadRoles();
       ReadOutage();
       for (auto [lost, end] = lost_.equal_range(number); lost != end; ++lost) Add(std::move(lost->second));
@@ -133,6 +135,18 @@ class ProtocolReader : LineReader {
     };
     if (outage_.has_period() && is_now(outage_.period.from)) add(outage_.period.from, outage_.BeginWords());
     if (outage_.has_period() && is_now(outage_.period.until)) add(outage_.period.until, "the outage ends");
+  }
+
+  // A node's own lines, and the fault points that it takes. RankFacts chooses among them.
+  void ReadLog() {
+    for (const sim::Entry& entry : timeline().events[event()].entries) {
+      const Lane node = core::Number(entry.node);
+      if (entry.kind == Of::kLog) Add(Kind::kLog, {node}, "logs: " + Named(entry.content));
+      if (entry.kind != Of::kFaultPoint) continue;
+      Line& line = Add(Kind::kOther, {node}, core::Texts("takes the fault point \"", entry.type, "\""));
+      line.detail = Detail::kFaultPoint;
+      line.type = entry.type;
+    }
   }
 
   // --- disks ---

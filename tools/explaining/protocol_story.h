@@ -31,8 +31,10 @@ inline constexpr std::uint64_t kEventsWithSteps = 5'000;
 
 struct SpanSubject {
   facts::TraceId trace;
-  std::uint64_t span = 0;  // the id; 0: the whole trace is the subject
-  bool is_alone = false;   // only that span is followed; otherwise it is marked among the others
+  std::uint64_t span = 0;       // the id; 0: the whole trace is the subject
+  bool is_alone = false;        // only that span is followed; otherwise it is marked among the others
+  core::Fingerprint content{};  // of a span that is alone
+  bool has_way = false;         // AddWay tells its way within the backend
 
   [[nodiscard]] bool Follows(std::uint64_t id) const { return !is_alone || id == span; }
 };

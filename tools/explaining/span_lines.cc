@@ -188,6 +188,7 @@ class SpanFollower {
     Waterfall::Span& row = RowOf(f.span, f.parent);
     const auto began = began_.find(f.span);
     if (began != began_.end()) row.length = now_ - began->second;
+    if (subject_.has_way && f.span == subject_.span && f.content != subject_.content) return;  // another report of it
     Span& span = spans_.try_emplace(f.content, Span{f.span}).first->second;
     span.at[node_].Add(facts::kBackend, 1);
     if (subject_.is_alone || began != began_.end()) return void(Tell(span, "emits"));
@@ -233,7 +234,7 @@ class SpanFollower {
     // The nodes of a backend also pass a span around to answer each query.
     const bool is_new = span.receivers.insert(node_).second;
     if (is_store_hidden_ && node_ < members_ && (!is_new || span.answers.is_asked_for)) return;
-    if (is_store_hidden_ && !is_of_programs_) span.answers.holders.insert(node_);
+    if (is_store_hidden_ && !is_of_programs_ && !subject_.has_way) span.answers.holders.insert(node_);
     Tell(span, "receives").line.kind = Kind::kMessage;
   }
   void Note(const facts::SpanAcknowledged& /*f*/, Span& span) {
@@ -256,7 +257,7 @@ class SpanFollower {
   }
 
   void Note(const facts::SpanWritten& /*f*/, Span& span) {
-    if (span.answers.writers.insert(node_).second) Tell(span, "has written", " to its disk");
+    if (span.answers.writers.insert(node_).second && !subject_.has_way) Tell(span, "has written", " to its disk");
   }
   void Note(const facts::TraceQueried& f) {
     for (auto& [content, span] : spans_) span.answers.Ask(node_, f.query);
@@ -271,6 +272,8 @@ class SpanFollower {
                           std::ranges::count_if(spans_, is_twin) > 1 ? ", one of several with its id" : "");
       act.line.lanes = {core::Number(f.node)};
       act.line.failed = !*has_it;
+      act.line.type = core::TypeName<facts::QueryAnswered>();
+      act.is_never_folded = subject_.has_way && event_ == last_;
     }
   }
 
@@ -549,7 +552,10 @@ class SpanFollower {
     acts_.insert(acts_.begin() + static_cast<std::ptrdiff_t>(first_of_end_), sends.begin(), sends.end());
     for (SpanAct& act : acts_) {
       if (act.line.kind == Kind::kMessage) AddSender(report.timeline->events.at(act.line.event).entries.front(), act);
-      if (!act.line.lanes.empty() && act.line.peer != act.line.lanes.front()) all.push_back(std::move(act));
+      if (act.line.lanes.empty()) continue;
+      const bool is_of_way = subject_.has_way && act.line.kind == Kind::kMessage && act.line.peer < members_ &&
+                             act.line.lanes.front() < members_;
+      if (!is_of_way && act.line.peer != act.line.lanes.front()) all.push_back(std::move(act));
     }
     std::ranges::stable_sort(all, {}, [](const SpanAct& act) { return act.line.event; });
     return all;

@@ -51,7 +51,7 @@ class SubjectFinder {
       return question.span.value_or(span.id) == span.id && question.trace.value_or(span.trace) == span.trace;
     };
     if (const Emitted* span = First(is_asked))
-      return SpanSubject{span->trace, question.span.value_or(0), question.span.has_value()};
+      return SpanSubject{span->trace, question.span.value_or(0), question.span.has_value(), span->content};
     const std::string name = question.span ? "span " + tracing::ToHex(tracing::SpanId{*question.span})
                                            : "span of trace " + core::Text(*question.trace);
     const std::optional<facts::TraceId> example = Example();
@@ -102,6 +102,7 @@ class SubjectFinder {
   struct Emitted {
     facts::TraceId trace;
     std::uint64_t id = 0;
+    core::Fingerprint content;
     core::NodeId node{};
     std::uint32_t crashes = 0;  // of its application, before the emission
     bool is_released = false;   // by its application
@@ -129,7 +130,7 @@ class SubjectFinder {
   }
 
   static std::optional<SpanSubject> Alone(const Emitted* span) {
-    return span == nullptr ? std::nullopt : std::optional(SpanSubject{span->trace, span->id, true});
+    return span == nullptr ? std::nullopt : std::optional(SpanSubject{span->trace, span->id, true, span->content});
   }
   [[nodiscard]] const Emitted* First(absl::FunctionRef<bool(const Emitted&)> test) const {
     for (const auto& [key, span] : spans_) {
@@ -175,8 +176,12 @@ class SubjectFinder {
   template <class F>
   void Count(core::NodeId node, const F& f) {
     if constexpr (std::is_same_v<F, facts::SpanEmitted>) {
-      spans_.TryEmplace(KeyOf(f.content),
-                        {.trace = f.trace, .id = f.span, .node = node, .crashes = CrashesOf(node), .emitted_at = now_});
+      spans_.TryEmplace(KeyOf(f.content), {.trace = f.trace,
+                                           .id = f.span,
+                                           .content = f.content,
+                                           .node = node,
+                                           .crashes = CrashesOf(node),
+                                           .emitted_at = now_});
     } else if constexpr (requires { f.content; }) {
       Emitted* const span = spans_.Find(KeyOf(f.content));
       if (span == nullptr) return;

@@ -75,6 +75,7 @@ enum class Detail : std::uint8_t {
   kFinalState,
   kStall,       // one of the few that a shrunk run has
   kEndsOutage,  // of the first result that succeeds after one
+  kFaultPoint,  // that a node takes
 };
 
 // Identifies the object of a fact: a term, an entry, a session. Lines with a common topic belong together.
@@ -146,6 +147,7 @@ struct Story {
   std::string subject{};  // "span 5f3c9a1e0b7d2c44 (checkout, POST /pay) of trace …"; empty: it needs no name
   std::optional<Waterfall> trace{};     // of that subject
   std::vector<std::string> decisive{};  // the values that the violation names (brief_messages.h)
+  bool has_way = false;                 // it has every message and step that concerns its span (way_lines.h)
 
   [[nodiscard]] Lane LaneOf(std::uint32_t endpoint) const;
   [[nodiscard]] std::string NameOf(Lane lane) const;

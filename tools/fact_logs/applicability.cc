@@ -17,6 +17,7 @@ bool IsIn(FactTag tag) {
 
 // The logs show restarts. No disk is ever replaced, since the logs of a node are all of one data folder.
 using OfStarts = std::variant<facts::Crashed, facts::Restarted, facts::DiskReplaced>;
+using OnlySelecting = std::variant<facts::LeasesHold, facts::StoreKeepsSpans>;
 using OfClients = std::variant<facts::Invoked, facts::Returned, facts::Abandoned>;
 using OfLiveness = std::variant<facts::InCore, facts::Closing, facts::TimeToSettle, facts::Timely, facts::Calm,
                                 facts::ProbeSent, facts::ProbeAnswered>;
@@ -40,8 +41,7 @@ std::string WhyUnknown(FactTag tag, const std::string& name, const ClusterFacts&
 
 bool Concerns(const invariants::Monitor& monitor, const ClusterFacts& cluster) {
   return std::ranges::all_of(monitor.Facts(), [&](FactTag tag) {
-    if (LoggedType(tag, cluster) != nullptr || IsIn<facts::Engine>(tag) || tag == TagOf<facts::LeasesHold>())
-      return true;
+    if (LoggedType(tag, cluster) != nullptr || IsIn<facts::Engine>(tag) || IsIn<OnlySelecting>(tag)) return true;
     if (cluster.of_collectors.empty() || IsIn<facts::OfTiers>(tag)) return false;
     return IsIn<facts::OfPipelines>(tag) || std::ranges::count(cluster.of_collectors, monitor.NameOf(tag)) > 0;
   });

@@ -9,6 +9,7 @@
 #include "absl/strings/match.h"
 #include "invariants/traits.h"
 #include "scenarios/format/text.h"
+#include "sim/fault.h"
 #include "sim/node_crash.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
@@ -18,6 +19,7 @@
 #include "tools/findings/stored_signature.h"
 #include "tools/findings/trial_end.h"
 #include "tools/programs/runners/awaited_tests.h"
+#include "tools/verdicts/evidence.h"
 #include "tools/verdicts/verdict.h"
 
 namespace tools {
@@ -79,12 +81,18 @@ std::string WhyUntested(const sim::Plan& plan, const sim::Report& report, const 
   if (std::ranges::count(plan.without, monitor) > 0) return "expect.without turns off " + monitor;
   if (report.violation) return "a violation ended the run";
   if (IsCutShort(report)) return report.cut_short;
+  if (report.beyond_promise) return verdicts::WhyBeyondPromise(report);
   for (const sim::Shortfall& shortfall : report.shortfalls) {
     if (shortfall.monitor.empty() && !shortfall.untested && report.cut_short.empty()) return shortfall.text;
   }
   for (const sim::Demand& demand : report.demands) {
     const bool is_of_kind = demand.kind == sim::Demand::Kind::kAnswer && demand.scope == sim::Demand::Scope::kSomeRun;
     if ((is_of_kind || demand.kind == sim::Demand::Kind::kFact) && demand.met == 0) return demand.obstacle;
+  }
+  for (const sim::FaultReport& fault : report.faults) {
+    for (const auto& [point, taken] : fault.reasons) {
+      if (fault.kind == sim::kFaultPointKind && taken == 0) return "no node took the fault point \"" + point + "\"";
+    }
   }
   const auto own = std::ranges::find(report.monitors, monitor, &sim::MonitorReport::name);
   if (own == report.monitors.end())

@@ -20,6 +20,7 @@
 #include "scenarios/format/text.h"
 #include "scenarios/roots/pack.h"
 #include "tools/findings/symptom.h"
+#include "tools/shrinking/reduce.h"
 
 namespace tools {
 namespace {
@@ -375,9 +376,9 @@ absl::Status Corpus::SeeAgain(const ShrunkViolation& finding) const {
 
 std::string CauseOf(const std::string& protocol, const std::string& monitor, const scenarios::SeedFile& smallest,
                     const std::string& last) {
-  // The fingerprint covers the kinds of faults, whether any request is needed, and the last event.
+  // The fingerprint covers the kinds of faults, the fault points, whether any request is needed, and the last event.
   std::set<std::string> kinds;
-  for (const auto& window : smallest.windows()) kinds.insert(window.kind());
+  for (const auto& window : smallest.windows()) kinds.insert(window.kind() + scenarios::FaultPointOf(window));
   std::string cause = protocol + "\n" + monitor + "\n";
   for (const std::string& kind : kinds) cause += kind + "\n";
   if (smallest.requests().request_size() > 0 || smallest.input_size() > 0) cause += "asked\n";

@@ -234,9 +234,11 @@ class Piece {
                                          : Ablate(shrunk.last, shrunk.monitor, {jobs_, 0, &StopRequested()});
     if (StopRequested()) return absl::CancelledError();
 
-    const std::string cause = CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last());
+    const std::string cause = CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last() + told->losing_step);
+    const std::string former =
+        told->losing_step.empty() ? "" : CauseOf(target.protocol, shrunk.monitor, *smallest, told->Last());
     const Discovery discovery{
-        {run, report.seed, target.name(), report.violation->monitor, cause, Steps(shrunk), SymptomOf(as_found)},
+        {run, report.seed, target.name(), report.violation->monitor, cause, Steps(shrunk), SymptomOf(as_found), former},
         report,
         shrunk,
         CauseText(shrunk.last.file, ablation) + RateOfTest(*smallest),

@@ -118,6 +118,7 @@ void PrintSpans(const SpanTotals& totals, faultline::tools::Spans& proto) {
     loss.set_spans(spans);
   }
   proto.set_ended_at_first_loss(totals.ended_at_first_loss);
+  proto.set_unknown(totals.unknown);
 }
 
 SpanTotals ParseSpans(const faultline::tools::Spans& proto) {
@@ -138,7 +139,8 @@ SpanTotals ParseSpans(const faultline::tools::Spans& proto) {
           std::min(proto.acknowledged_lost(), proto.lost()),
           proto.duplicated(),
           losses,
-          proto.ended_at_first_loss()};
+          proto.ended_at_first_loss(),
+          proto.unknown()};
 }
 
 void ParseTargets(const Proto& proto, FuzzResults& results) {
@@ -170,6 +172,7 @@ void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
   const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
   if (!programs.unsupported.empty()) ++unsupported[scenarios::Printable(programs.unsupported)];
   sim::AddAssertionCounts(programs.assertions, assertions);
+  sim::AddAssertionCounts(report.assertions, assertions);
   if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
   if (report.tiers) decided_too_early += report.tiers->traces.decided_too_early;
   digests = Sum(digests, report.digest);
@@ -282,6 +285,7 @@ std::string PrintFuzzResults(const FuzzResults& results) {
     added.set_target(finding.target);
     added.set_monitor(finding.monitor);
     added.set_cause(finding.cause);
+    added.set_former_cause(finding.former_cause);
     added.set_steps(finding.steps);
     added.set_symptom(finding.symptom);
   }
@@ -365,8 +369,8 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
     // `merge` writes to the folder of this name.
     if (one.cause().find("..") != std::string::npos)
       return absl::InvalidArgumentError(where.Error("finding", "want a cause without \"..\""));
-    results.findings[one.run()] = {one.run(),   one.seed(),  one.target(), one.monitor(),
-                                   one.cause(), one.steps(), one.symptom()};
+    results.findings[one.run()] = {one.run(),   one.seed(),  one.target(),  one.monitor(),
+                                   one.cause(), one.steps(), one.symptom(), one.former_cause()};
   }
   for (const auto& one : proto.further()) results.further[{one.target(), one.monitor()}] = one.runs();
   for (const auto& one : proto.known_gap()) results.known_gaps[one.name()] = one.runs();

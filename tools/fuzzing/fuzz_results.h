@@ -47,6 +47,12 @@ struct ShrunkViolation {
   std::string cause;      // its folder in the corpus
   std::string steps;      // how much smaller it became
   std::string symptom{};  // see symptom.h; empty for protocols
+  // Until 0.5.0, the step that loses a backend's span was no part of its cause. Empty: the name was the same.
+  std::string former_cause{};
+
+  [[nodiscard]] bool IsIn(const auto& causes) const {
+    return causes.contains(cause) || (!former_cause.empty() && causes.contains(former_cause));
+  }
 };
 
 // The hash of each file of the project that programs have read, by its escaped path from the working folder.

@@ -19,8 +19,8 @@ std::vector<Review::Cause> CausesOf(const FuzzResults& results, const std::map<s
     const std::string& name = finding.cause;
     auto cause = std::ranges::find_if(causes, [&](const Review::Cause& one) { return one.first.cause == name; });
     if (cause == causes.end()) cause = causes.insert(cause, {finding});
-    if (baseline && baseline->causes.contains(name)) cause->status = Review::Status::kInBaseline;
-    if (canaries.contains(name)) cause->status = Review::Status::kCanary;
+    if (baseline && finding.IsIn(baseline->causes)) cause->status = Review::Status::kInBaseline;
+    if (finding.IsIn(canaries)) cause->status = Review::Status::kCanary;
     ++cause->runs;
     const auto further = results.further.find({finding.target, finding.monitor});
     if (further != results.further.end() && counted.emplace(name, finding.target).second)

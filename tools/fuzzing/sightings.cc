@@ -56,10 +56,17 @@ void Sightings::Record(const std::string& campaign, const FuzzResults& results, 
   Entry& entry = entries_.try_emplace({campaign, results.version}, Entry{time, time}).first->second;
   if (ran) entry.first_time = std::min(entry.first_time, time);
   if (ran) entry.last_time = std::max(entry.last_time, time);
+  for (const auto& [run, finding] : results.findings) Rename(finding.former_cause, finding.cause);
   std::map<std::string, std::uint64_t> causes;
   for (const auto& [run, finding] : results.findings) ++causes[finding.cause];
   // A merge of fewer shards must not erase a sighting.
   for (const auto& [cause, runs] : causes) entry.causes[cause] = std::max(entry.causes[cause], runs);
+}
+
+void Sightings::Rename(const std::string& former, const std::string& cause) {
+  for (auto& [key, entry] : entries_) {
+    if (const auto known = entry.causes.extract(former)) entry.causes[cause] += known.mapped();
+  }
 }
 
 std::map<std::string, CauseRecord> Sightings::ByCause() const {

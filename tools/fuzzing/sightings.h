@@ -41,6 +41,9 @@ class Sightings {
     std::map<std::string, std::uint64_t> causes{};  // shrunk runs
   };
 
+  // The earlier sightings of a cause continue under its new name.
+  void Rename(const std::string& former, const std::string& cause);
+
   std::map<std::pair<std::string, std::string>, Entry> entries_;  // by campaign and version
 };
 

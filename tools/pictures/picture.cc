@@ -252,7 +252,8 @@ absl::StatusOr<PicturedRun> DepictExplained(const Experiment& experiment, const 
   run.violation = told->report.violation;
   if (run.violation) {
     run.violation->explanation = scenarios::Printable(SentenceOf(*run.violation));
-    if (options.question.empty() && told->last_event != run.violation->event) MoveToMistake(told->event_to_debug, run);
+    const bool is_earlier = told->last_event != run.violation->event || !told->losing_step.empty();
+    if (options.question.empty() && is_earlier) MoveToMistake(told->event_to_debug, run);
     run.rule_summary = scenarios::Printable(SummaryOfRule(run.violation->monitor));
     run.steps.insert(std::ranges::upper_bound(run.steps, run.violation->event), run.violation->event);
     if (const auto shown = CounterexampleOf(*told)) run.proof = ProofOf(*shown, told->history, run.timeline);

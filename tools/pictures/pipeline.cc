@@ -103,7 +103,8 @@ sim::TierCounts PipelinePicture::Totals() const {
   const sim::SpanCounts& spans = *report.spans;
   sim::DestinationCounts backend{.name = "backend", .stored = spans.stored, .in_flight = spans.in_flight, .lost = {}};
   if (const auto& account = spans.account) {
-    backend = {backend.name, account->stored, account->sampled_out, account->in_flight, account->lost};
+    backend = {backend.name,       account->stored, account->sampled_out,
+               account->in_flight, account->lost,   account->unknown};
   } else {
     if (spans.dropped.contains("sampled_out")) backend.sampled_out = spans.dropped.at("sampled_out");
     if (spans.lost > 0) backend.lost[{"applications or programs", "missing"}] = spans.lost;

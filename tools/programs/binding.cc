@@ -10,6 +10,7 @@
 #include "sim/run.h"
 #include "sim/service_levels.h"
 #include "tools/applicability/exclusions.h"
+#include "tools/binding/audit.h"
 #include "tools/binding/bound.h"
 #include "tools/binding/observer.h"
 #include "tools/programs/computer.h"
@@ -77,6 +78,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     if (cluster.setup.driver) AddObserver(cluster.setup.driver->Attach(*this));
     for (invariants::Monitor* observer : cluster.setup.observers) AddObserver(*observer);
     AddObserver(breaches_);
+    if (cluster.setup.audit) AddObserver(cluster.setup.audit->Watch(*this));
     if (cluster.announcements) cluster.fact_rules = &fact_rules_.emplace(cluster.setup, *cluster.announcements, *this);
   }
   void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
@@ -192,6 +194,7 @@ void CompleteSetup(Setup& setup) {
   if (plan.programs->settles_until_served) plan.settle = 2 * recovery + LongestTcpBackOff(plan) + setup.time_to_drain;
   const std::vector<invariants::FactTag> unstated = invariants::NotPromised(setup.promise);
   plan.exclusions = ExclusionsOf(plan, {.unstated = unstated});
+  plan.provisional = ProvisionalExclusionsOf(plan);
   for (const invariants::FactTag fact : SilentFacts(plan.exclusions)) setup.silent.push_back(fact);
   if (plan.workload.model.empty()) return;
   // Maelstrom's transactions have no final reads, so its nodes need never share their writes. A lone node
@@ -282,7 +285,9 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
     cluster.computers.push_back(std::make_unique<Computer>(cluster, node));
   HistoryRecorder recorder(/*stores_told=*/false);
   ProgramsPanel panel(job.history != nullptr ? &recorder : nullptr, cluster);
-  sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, internal::OptionsOf(job));
+  sim::RunOptions options = internal::OptionsOf(job);
+  if (setup.audit) options.extras.asks_for_time = [&setup] { return setup.audit->AsksForTime(); };
+  sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, options);
   cluster.EndCapture();
   if (!cluster.error.ok()) return cluster.error;
   if (job.history != nullptr) *job.history = recorder.Take();

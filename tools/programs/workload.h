@@ -20,6 +20,10 @@
 #include "tools/workloads/promises.h"
 #include "tools/workloads/workload_driver.h"
 
+namespace tools {
+class TraceAudit;
+}
+
 namespace tools::programs {
 
 using sim::programs::FirstClientOf;
@@ -42,6 +46,8 @@ struct Setup {
   core::Duration time_to_drain{};          // that the spans of services need, beside the time to settle
 
   sim::programs::Inputs inputs_of_controls{};  // a pack needs them too
+
+  TraceAudit* audit = nullptr;  // of a workload with readers
 
   Promises& promises() { return driver ? driver->promises() : own_promises; }
 

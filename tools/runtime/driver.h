@@ -22,6 +22,16 @@
 
 namespace tools::runtime {
 
+// A real server counts no assertion, and takes no fault point.
+class ServerProbes final : public core::Probes {
+ public:
+  void Sometimes(const core::Probe& /*probe*/, bool /*holds*/) const override {}
+  [[nodiscard]] bool Takes(const core::Probe& /*point*/) const override { return false; }
+  [[nodiscard]] bool HasLog() const override { return true; }
+  void Log(std::string line) const override { runtime::Log(line); }
+};
+inline constexpr ServerProbes kServerProbes{};
+
 // `Api` translates HTTP for this node; json_api.h shows how.
 template <core::Node N, class Api>
 class Driver final : public Service {
@@ -68,7 +78,7 @@ class Driver final : public Service {
   void Start(Platform& platform, std::uint32_t self, std::uint64_t starts, std::uint64_t seed) override {
     platform_ = &platform;
     chooser_ = core::Seeded(seed);
-    context_ = {core::NodeId{self}, &platform, &chooser_, &host_.draws, nullptr, &platform};
+    context_ = {core::NodeId{self}, &platform, &chooser_, &host_.draws, nullptr, &platform, &kServerProbes};
     clients_ = ClientSlots<N>(self, config_.nodes, starts);
     configured_ = config_;
     if constexpr (requires { api_.Start(starts); }) api_.Start(starts);

@@ -55,6 +55,7 @@ constexpr std::string_view kFixed[] = {"cluster.protocol",
                                        "traces.readers.promise",
                                        "traces.readers.crashes",
                                        "traces.readers.lost_nodes",
+                                       "traces.readers.horizon",
                                        "workload.client",
                                        "workload.served_by",
                                        "workload.consistency",
@@ -405,7 +406,7 @@ std::string TriggerInWords(const std::string& when) {
 }
 
 std::string DescribeWindow(const Window& window, Times times) {
-  std::string text = window.kind();
+  std::string text = window.kind() + FaultPointOf(window);
   for (const std::uint32_t node : window.nodes()) text += " n" + std::to_string(node);
   if (!window.when().empty())
     text += "  " + (times == Times::kRounded ? TriggerInWords(window.when()) : "when " + window.when());
@@ -469,6 +470,13 @@ void RemoveRange(List& list, std::size_t begin, std::size_t end) {
 }
 
 }  // namespace
+
+std::string FaultPointOf(const Window& window) {
+  const auto name = std::ranges::find(window.params(), sim::kFaultPointName, &Parameter::key);
+  return window.kind() == sim::kFaultPointKind && name != window.params().end()
+             ? " \"" + Printable(name->value()) + "\""
+             : "";
+}
 
 std::string RoundedWindow(core::Duration begin, core::Duration end) {
   const auto text = [](std::chrono::microseconds time) {

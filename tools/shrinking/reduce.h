@@ -118,4 +118,7 @@ void DivideTime(std::string& text, int divisor);
 // Candidates with times rounded to `unit`: first all times together, then each time alone.
 std::vector<SeedFile> Rounder(const SeedFile& file, core::Duration unit);
 
+// Its name in quotes, after a blank. Empty for a window of another kind.
+std::string FaultPointOf(const faultline::scenarios::Window& window);
+
 }  // namespace scenarios

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 
 namespace tools {
@@ -101,19 +102,23 @@ std::optional<sim::SpanCounts> SpanTally::CountsIfUnheldAreLost(const Logs& logs
   invariants::SpanSet unheld = acknowledged_;
   for (const invariants::SpanSet& store : stored_.values) unheld.Subtract(store);
   if (unheld.Count() == 0) return std::nullopt;
-  return CountsWith(unheld, logs);
+  return CountsWith(unheld, {}, logs);
 }
 
-sim::SpanCounts SpanTally::CountsWithout(const invariants::SpanSet& unreturned, const Logs& logs) const {
-  sim::SpanCounts counts = CountsWith(unreturned, logs);
-  counts.stored -= std::min(counts.stored, unreturned.Count());
+sim::SpanCounts SpanTally::CountsByAnswers(const Logs& logs) const {
+  const invariants::SpanSet unreturned = logs.answers()->NeverReturned(), unknown = logs.answers()->Unknown();
+  sim::SpanCounts counts = CountsWith(unreturned, unknown, logs);
+  counts.stored -= std::min(counts.stored, unreturned.Count() + unknown.Count());
+  counts.account->unknown = unknown.Count();
+  counts.account->stored -= std::min(counts.account->stored, unknown.Count());
   if (auto loss = counts.account->lost.extract({"cluster", "disk_lost"}))
     counts.account->lost[{"cluster", "not_returned"}] = loss.mapped();
   return counts;
 }
 
 // `vanished`: the spans that the cluster has acknowledged, and lost.
-sim::SpanCounts SpanTally::CountsWith(const invariants::SpanSet& vanished, const Logs& logs) const {
+sim::SpanCounts SpanTally::CountsWith(const invariants::SpanSet& vanished, const invariants::SpanSet& unknown,
+                                      const Logs& logs) const {
   const invariants::SpanLedger& ledger = logs.ledger();
   sim::SpanCounts counts = Counts();
   if (core_.empty()) {  // the run ended before the healing chose a core
@@ -125,7 +130,7 @@ sim::SpanCounts SpanTally::CountsWith(const invariants::SpanSet& vanished, const
   invariants::SpanSet lost = LostSpans(ledger);
   lost.Add(vanished);
   counts.account = AccountOf(lost, vanished, ledger);
-  if (!ledger.has_tiers) counts.fates = FatesOfTraces(lost, ledger);
+  if (!ledger.has_tiers) counts.fates = FatesOfTraces(lost, unknown, ledger);
   lost.ForEach([&](std::uint32_t span) {
     ++counts.lost;
     counts.incomplete_traces += incomplete.Mark(ledger.index().TraceOf(span)) ? 1 : 0;
@@ -168,7 +173,8 @@ sim::SpanAccount SpanTally::AccountOf(const invariants::SpanSet& lost, const inv
   return account;
 }
 
-sim::TraceCounts SpanTally::FatesOfTraces(const invariants::SpanSet& lost, const invariants::SpanLedger& ledger) const {
+sim::TraceCounts SpanTally::FatesOfTraces(const invariants::SpanSet& lost, const invariants::SpanSet& unknown,
+                                          const invariants::SpanLedger& ledger) const {
   invariants::SpanSet arrived = UnionOf(stored_.values);
   arrived.Add(acknowledged_);
   arrived.Subtract(lost);
@@ -177,10 +183,12 @@ sim::TraceCounts SpanTally::FatesOfTraces(const invariants::SpanSet& lost, const
     invariants::SpanSet& absent = lost.Has(span) ? with_lost : in_flight;
     (arrived.Has(span) ? with_arrived : absent).Mark(ledger.index().TraceOf(span));
   });
+  invariants::SpanSet with_unknown;
+  unknown.ForEach([&](std::uint32_t span) { with_unknown.Mark(ledger.index().TraceOf(span)); });
   sim::TraceCounts counts;
   traces_.ForEach([&](std::uint32_t trace) {
     std::uint64_t& incomplete = with_arrived.Has(trace) ? counts.partial : counts.lost;
-    std::uint64_t& ended = with_lost.Has(trace) ? incomplete : counts.whole;
+    std::uint64_t& ended = with_lost.Has(trace) ? incomplete : with_unknown.Has(trace) ? counts.unknown : counts.whole;
     ++(in_flight.Has(trace) ? counts.in_flight : ended);
   });
   return counts;

@@ -69,19 +69,20 @@ class SpanTally {
 
   sim::SpanCounts Counts() const;
   // With the lost spans and the timestamps, for which it needs the logs that observed the facts.
-  [[nodiscard]] sim::SpanCounts Counts(const Logs& logs) const { return CountsWith({}, logs); }
+  [[nodiscard]] sim::SpanCounts Counts(const Logs& logs) const { return CountsWith({}, {}, logs); }
   // The same if each acknowledged span that no node holds in memory is lost, and not merely unread on a disk. None:
   // there is no such span.
   [[nodiscard]] std::optional<sim::SpanCounts> CountsIfUnheldAreLost(const Logs& logs) const;
-  // The same for a backend whose store is hidden, and whose answers lack these acknowledged spans.
-  [[nodiscard]] sim::SpanCounts CountsWithout(const invariants::SpanSet& unreturned, const Logs& logs) const;
+  // The same for a backend whose store is hidden, so that only its answers show what it has.
+  [[nodiscard]] sim::SpanCounts CountsByAnswers(const Logs& logs) const;
   [[nodiscard]] invariants::SpanSet LostSpans(const invariants::SpanLedger& ledger) const;
 
  private:
-  [[nodiscard]] sim::SpanCounts CountsWith(const invariants::SpanSet& vanished, const Logs& logs) const;
+  [[nodiscard]] sim::SpanCounts CountsWith(const invariants::SpanSet& vanished, const invariants::SpanSet& unknown,
+                                           const Logs& logs) const;
   [[nodiscard]] sim::SpanAccount AccountOf(const invariants::SpanSet& lost, const invariants::SpanSet& vanished,
                                            const invariants::SpanLedger& ledger) const;
-  [[nodiscard]] sim::TraceCounts FatesOfTraces(const invariants::SpanSet& lost,
+  [[nodiscard]] sim::TraceCounts FatesOfTraces(const invariants::SpanSet& lost, const invariants::SpanSet& unknown,
                                                const invariants::SpanLedger& ledger) const;
 
   Logs own_logs_;

@@ -20,6 +20,10 @@ struct SpanTotals {
   std::uint64_t accounted_lost = 0, acknowledged_lost = 0, duplicated = 0;
   sim::SpanLosses losses{};
   std::uint64_t ended_at_first_loss = 0;  // runs
+  std::uint64_t unknown = 0;              // spans
+
+  // More spans may be lost than were counted.
+  [[nodiscard]] bool is_lower_bound() const { return ended_at_first_loss + unknown > 0; }
 
   static SpanTotals Of(const sim::SpanCounts& run) {
     SpanTotals totals{1,
@@ -37,6 +41,7 @@ struct SpanTotals {
     totals.duplicated = run.account->duplicated;
     totals.losses = run.account->lost;
     totals.ended_at_first_loss = run.account->ended_at_first_loss ? 1 : 0;
+    totals.unknown = run.account->unknown;
     return totals;
   }
 
@@ -55,6 +60,7 @@ struct SpanTotals {
     duplicated += other.duplicated;
     for (const auto& [cause, count] : other.losses) losses[cause] += count;
     ended_at_first_loss += other.ended_at_first_loss;
+    unknown += other.unknown;
   }
 };
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 #include "protocols/collector/tiers/topology.h"
 
@@ -90,13 +91,18 @@ struct TierTally::State {
     return counts;
   }
 
-  void CountFates(const Ledger& ledger, sim::TraceCounts& counts) const {
+  // The backend has acknowledged the spans of both sets.
+  void CountFates(const Ledger& ledger, const invariants::SpanSet& unreturned, const invariants::SpanSet& unknown,
+                  sim::TraceCounts& counts) const {
     const auto bit = [](Fate fate) { return 1U << static_cast<unsigned>(fate); };
     Column fates;  // of the spans of each trace
+    invariants::SpanSet with_unknown;
     for (std::uint32_t at = 0; at < ledger.index().size(); ++at) {
       const std::uint32_t trace = ledger.index().TraceOf(at);
+      if (unknown.Has(at)) with_unknown.Mark(trace);
       if (const Ledger::Span* span = ledger.spans.Peek(at))
-        fates.Set(trace, fates[trace] | bit(span->FateAt(topology.MainDestination())));
+        fates.Set(trace,
+                  fates[trace] | bit(unreturned.Has(at) ? Fate::kLost : span->FateAt(topology.MainDestination())));
     }
     counts.undecided = undecided_since.Count();
     fates.ForEach([&](std::uint32_t trace, std::uint64_t met) {
@@ -105,7 +111,7 @@ struct TierTally::State {
       if ((met & bit(Fate::kInFlight)) != 0) {
         ++counts.in_flight;
       } else if ((met & bit(Fate::kStored)) != 0) {
-        ++(met == bit(Fate::kStored) ? counts.whole : counts.partial);
+        ++(met != bit(Fate::kStored) ? counts.partial : with_unknown.Has(trace) ? counts.unknown : counts.whole);
       } else {
         ++(met == bit(Fate::kSampledOut) ? counts.sampled_out : counts.lost);
       }
@@ -148,9 +154,16 @@ sim::TierCounts TierTally::Counts(const invariants::SpanLedger& ledger) const {
     counts.tiers.push_back({tier.name, tier.nodes.first, tier.nodes.count});
     if (tier.store) counts.destinations.push_back(state_->CountSpans(ledger, tier.name, tier.store->destination));
   }
-  state_->CountFates(ledger, counts.traces);
+  state_->CountFates(ledger, {}, {}, counts.traces);
   state_->CountDecisions(counts);
   return counts;
+}
+
+sim::TraceCounts TierTally::CountsByAnswers(const invariants::LogViews& logs) const {
+  sim::TierCounts counts;
+  state_->CountFates(logs.ledger(), logs.answers()->NeverReturned(), logs.answers()->Unknown(), counts.traces);
+  state_->CountDecisions(counts);
+  return counts.traces;
 }
 
 void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum) {
@@ -162,6 +175,7 @@ void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum) {
     to.stored += from.stored;
     to.sampled_out += from.sampled_out;
     to.in_flight += from.in_flight;
+    to.unknown += from.unknown;
     for (const auto& [cause, spans] : from.lost) to.lost[cause] += spans;
   }
   for (const auto& [name, field] : kTraceCountFields) sum.traces.*field += run.traces.*field;

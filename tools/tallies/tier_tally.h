@@ -8,6 +8,7 @@
 #include <utility>
 #include <variant>
 
+#include "invariants/log_view.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "sim/report.h"
 
@@ -30,6 +31,8 @@ class TierTally {
 
   void On(core::NodeId node, const Fact& fact, core::TrueTime now, const invariants::SpanLedger& ledger);
   sim::TierCounts Counts(const invariants::SpanLedger& ledger) const;
+  // For a backend whose store is hidden, so that only its answers show what it has.
+  [[nodiscard]] sim::TraceCounts CountsByAnswers(const invariants::LogViews& logs) const;
 
  private:
   struct State;
@@ -39,12 +42,13 @@ class TierTally {
 // The runs must have the same tiers.
 void AddTierCounts(const sim::TierCounts& run, sim::TierCounts& sum);
 
-inline constexpr std::array<std::pair<std::string_view, std::uint64_t sim::TraceCounts::*>, 10> kTraceCountFields{{
+inline constexpr std::array<std::pair<std::string_view, std::uint64_t sim::TraceCounts::*>, 11> kTraceCountFields{{
     {"whole", &sim::TraceCounts::whole},
     {"sampled_out", &sim::TraceCounts::sampled_out},
     {"partial", &sim::TraceCounts::partial},
     {"lost", &sim::TraceCounts::lost},
     {"in_flight", &sim::TraceCounts::in_flight},
+    {"unknown", &sim::TraceCounts::unknown},
     {"split", &sim::TraceCounts::split},
     {"late", &sim::TraceCounts::late},
     {"undecided", &sim::TraceCounts::undecided},

@@ -13,6 +13,7 @@
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
 #include "sim/service_levels.h"
+#include "tools/support/number_text.h"
 #include "tools/verdicts/demands.h"
 
 namespace tools::verdicts {
@@ -179,8 +180,9 @@ class Counter {
   void CountSpans(const Demand& demand) {
     if (!report_.spans) return;
     const sim::SpanCounts& spans = *report_.spans;
-    const std::uint64_t stored =
-        spans.stored + (report_.tiers ? report_.tiers->destinations.front().stored : spans.acknowledged);
+    const std::uint64_t stored = spans.stored +
+                                 (report_.tiers ? report_.tiers->destinations.front().stored : spans.acknowledged) +
+                                 (spans.account ? spans.account->unknown : 0);
     const bool applies = demand.scope == Demand::Scope::kEachRun ? !MayStoreNothing(spans)
                          : demand.subject == kAsTyped            ? spans.lost > 0 || spans.emitted == 0
                                                                  : spans.lost > 0;
@@ -247,6 +249,7 @@ class Counter {
   }
 
   void CountPromises(const Demand& demand) {
+    if (report_.beyond_promise) return void(Add(demand, 0, WhyBeyondPromise(report_)));
     if (const auto& counts = report_.promises)
       Add(demand, counts->kept,
           counts->kept > 0 ? "" : "the faults tested no acknowledged write: " + WhyUntested(*counts));
@@ -277,6 +280,10 @@ class Counter {
 };
 
 }  // namespace
+
+std::string WhyBeyondPromise(const sim::Report& report) {
+  return "at " + Rounded(report.beyond_promise.value()) + ", more nodes had crashed than traces.readers.crashes allows";
+}
 
 bool LostItsCore(const sim::Report& report, const std::string& monitor) {
   return !report.excused.empty() && invariants::HasTraits(monitor, invariants::kOfHealedCore);

@@ -18,4 +18,7 @@ std::vector<sim::Demand> CountEvidence(const sim::Plan& plan, const sim::Report&
 // Faults have destroyed more disks than the protocol tolerates, and this invariant needs a healed core.
 bool LostItsCore(const sim::Report& report, const std::string& monitor);
 
+// For a run with Report::beyond_promise.
+std::string WhyBeyondPromise(const sim::Report& report);
+
 }  // namespace tools::verdicts

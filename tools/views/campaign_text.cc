@@ -89,7 +89,8 @@ std::string TotalsText(const DemandTotals& totals, const RepeatCommand& repeat) 
     }
     if (total.untested > 0) {
       absl::StrAppend(&text, "  untested    ", Count(total.untested, "run"), campaign_text::Of(target),
-                      ": the faults had no effect, tested no acknowledged write, or let no span arrive\n");
+                      ": the faults had no effect, tested no acknowledged write, let no span arrive, or went beyond "
+                      "the promise\n");
     }
   }
   if (const std::uint64_t lossless = SumOf(totals, &TargetTotals::lossless); lossless > 0)

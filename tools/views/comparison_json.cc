@@ -97,6 +97,7 @@ void WriteComparedSpans(const sim::SpanCounts& spans, Writer& out) {
   for (const auto& [reason, dropped] : spans.dropped) out.Whole(reason, dropped);
   out.EndObject();
   out.Whole("in_flight", spans.in_flight);
+  if (spans.account) out.Whole("unknown", spans.account->unknown);
   if (spans.account) WriteLosses("losses", spans.account->lost, out);
   out.EndObject();
 }

@@ -133,7 +133,7 @@ std::string ReadingText(const Reading& reading) {
     case Figure::Unit::kCount:
       break;
   }
-  return Grouped(reading.value);
+  return Grouped(reading.value) + (reading.is_lower_bound ? " or more" : "");
 }
 
 std::string BriefSeconds(core::Duration time) {

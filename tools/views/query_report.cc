@@ -21,6 +21,15 @@ std::string WholeText(const sim::Delays& delays) {
   return "each trace was whole again at most " + Rounded(delays.Longest()) + " after its acknowledgement";
 }
 
+std::string AuditText(const sim::QueryCounts::Audit& audit) {
+  std::string text = absl::StrCat(Grouped(audit.traces), " of ", Count(audit.acknowledged, "acknowledged trace"),
+                                  " read after the faults, ", Grouped(audit.unread), " of them for the first time");
+  if (audit.short_answers > 0)
+    absl::StrAppend(&text, "; ", Grouped(audit.short_answers), " of ", Count(audit.answered, "answer"), " short");
+  if (audit.failed > 0) absl::StrAppend(&text, "; ", Grouped(audit.failed), " queries failed");
+  return text;
+}
+
 }  // namespace
 }  // namespace query_report
 
@@ -39,12 +48,14 @@ LabelledLines DescribeQueries(const Summary& summary) {
   } else if (counts.answered > 0) {
     lines.front().second += "; none lacked a span that the backend had acknowledged";
   }
-  if (summary.spans.losses.contains({"cluster", "not_returned"}) && counts.traces < summary.spans.traces)
-    lines.emplace_back("", "the backend's losses are known only for the queried traces, so more spans may be lost");
-  if (counts.lapsed_at) {
+  if (counts.audit.answered + counts.audit.failed > 0)
+    lines.emplace_back("audit", query_report::AuditText(counts.audit));
+  if (summary.spans.unknown > 0)
+    lines.emplace_back("unknown", Count(summary.spans.unknown, "acknowledged span") + " got no audit, and may be lost");
+  if (const std::optional<core::Duration> at = summary.levels.first_beyond_promise) {
     const std::string when =
-        summary.spans.runs > 1 ? "in " + Count(counts.lapses, "run") : "by " + Rounded(*counts.lapsed_at);
-    lines.emplace_back("promise", "more nodes had crashed or stopped " + when +
+        summary.spans.runs > 1 ? "in " + Count(summary.levels.runs_beyond_promise, "run") : "by " + Rounded(*at);
+    lines.emplace_back("promise", "more nodes had crashed " + when +
                                       " than the backend tolerates, so later short answers are only counted");
   }
   return lines;
@@ -61,7 +72,15 @@ void WriteQueries(const sim::Report& report, FieldWriter& out) {
   out.Whole("short", counts.short_answers);
   out.Whole("traces_left_short", counts.until_whole.never());
   if (counts.last_short) out.Time("last_short_ns", *counts.last_short);
-  if (counts.lapsed_at) out.Time("promise_lapsed_ns", *counts.lapsed_at);
+  if (report.beyond_promise) out.Time("promise_lapsed_ns", *report.beyond_promise);
+  out.Key("audit");
+  out.BeginObject();
+  out.Whole("traces", counts.audit.traces);
+  out.Whole("unread", counts.audit.unread);
+  out.Whole("answered", counts.audit.answered);
+  out.Whole("failed", counts.audit.failed);
+  out.Whole("short", counts.audit.short_answers);
+  out.EndObject();
   out.EndObject();
 }
 

@@ -175,6 +175,7 @@ std::string DiskLines(const sim::DiskCounts& d, std::uint64_t halted) {
 std::string SpansLines(const sim::SpanCounts& s) {
   std::string text = Label("spans") + Grouped(s.stored) + " of " + Grouped(s.emitted) + " stored";
   if (s.duplicates != 0) text += " (" + Grouped(s.duplicates) + " repeats)";
+  if (s.account && s.account->unknown > 0) text += ", " + Grouped(s.account->unknown) + " unknown";
   text += ", " + Grouped(s.acknowledged) + " acknowledged, " + Grouped(s.in_flight) + " in flight, " +
           Count(s.traces, "trace") + "\n";
   if (s.account) return text + LossLines(s.account->lost);
@@ -364,8 +365,9 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
     text += Label("stalled") + "work was pending after the fault phase, so the links stopped losing packets\n";
   if (report.behind) text += BehindLine(*report.behind, report);
   if (report.spans) text += report.tiers ? TierLines(*report.tiers) : SpansLines(*report.spans);
-  if (report.spans && report.spans->fates.partial + report.spans->fates.lost + report.spans->fates.sampled_out > 0)
-    text += Label("traces") + TraceFatesText(report.spans->fates) + "\n";
+  if (const sim::TraceCounts fates = report.spans ? report.spans->fates : sim::TraceCounts{};
+      fates.partial + fates.lost + fates.sampled_out + fates.unknown > 0)
+    text += Label("traces") + TraceFatesText(fates) + "\n";
   text += LinesText(DescribeDelays(plan, amounts)) + LinesText(DescribeQueries(amounts));
   if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
   if (report.spans && report.spans->broken_traces > 0)

@@ -16,16 +16,18 @@ constexpr const char* kIndent = "              ";
 // A run that ends at its first lost span cannot count the others.
 std::string AcknowledgedText(const SpanTotals& totals) {
   const std::uint64_t least = totals.acknowledged_lost + totals.ended_at_first_loss;
-  if (least == 0) return "no acknowledged span";
-  return (totals.ended_at_first_loss > 0 ? "at least " : "") + Count(least, "acknowledged span");
+  if (least == 0) return totals.unknown > 0 ? "no audited span" : "no acknowledged span";
+  return (totals.is_lower_bound() ? "at least " : "") + Count(least, "acknowledged span");
 }
 
 std::string LossText(const SpanTotals& totals) {
   if (totals.lost == 0 && totals.ended_at_first_loss > 0) return AcknowledgedText(totals);
   const bool is_accounted = totals.lost > 0 && totals.accounted_lost == totals.lost;
-  std::string text = absl::StrCat(is_accounted ? AcknowledgedText(totals) + "; in all, " : "", Grouped(totals.lost),
-                                  " of ", Count(totals.spans, "span"));
+  std::string text =
+      absl::StrCat(is_accounted ? AcknowledgedText(totals) + "; in all, " : "", totals.unknown > 0 ? "at least " : "",
+                   Grouped(totals.lost), " of ", Count(totals.spans, "span"));
   if (totals.runs > 1 && totals.lost > 0) absl::StrAppend(&text, ", in ", Count(totals.runs_with_loss, "run"));
+  if (totals.unknown > 0) absl::StrAppend(&text, "; ", Grouped(totals.unknown), " unknown");
   return absl::StrCat(text, "; ", Grouped(totals.incomplete_traces), " of ", Count(totals.traces, "trace"),
                       " incomplete");
 }
@@ -90,6 +92,7 @@ void WriteSpanAccount(const sim::SpanAccount& account, FieldWriter& out) {
   out.Whole("sampled_out", account.sampled_out);
   out.Whole("in_flight", account.in_flight);
   WriteLosses("lost", account.lost, out);
+  out.Whole("unknown", account.unknown);
   out.Whole("acknowledged_lost", account.acknowledged_lost);
   out.Whole("duplicated", account.duplicated);
   out.Whole("extra_copies", account.extra_copies);
@@ -139,6 +142,7 @@ void WriteSpanTotals(const SpanTotals& totals, FieldWriter& out) {
   out.Time("most_early_ns", totals.most_early);
   out.Whole("acknowledged_lost", totals.acknowledged_lost);
   out.Whole("duplicated", totals.duplicated);
+  out.Whole("unknown", totals.unknown);
   WriteLosses("losses", totals.losses, out);
   out.EndObject();
 }

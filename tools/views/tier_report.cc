@@ -16,7 +16,7 @@
 namespace tools {
 namespace {
 
-constexpr std::size_t kTraceFates = 5;  // the first of kTraceCountFields
+constexpr std::size_t kTraceFates = 6;  // the first of kTraceCountFields
 
 std::string WithBlanks(std::string_view name) { return absl::StrReplaceAll(std::string(name), {{"_", " "}}); }
 
@@ -30,12 +30,13 @@ std::uint64_t LostSpans(const sim::DestinationCounts& counts) {
 std::uint64_t EmittedSpans(const sim::TierCounts& counts) {
   if (counts.destinations.empty()) return 0;
   const sim::DestinationCounts& backend = counts.destinations.front();
-  return backend.stored + backend.sampled_out + backend.in_flight + LostSpans(backend);
+  return backend.stored + backend.sampled_out + backend.in_flight + backend.unknown + LostSpans(backend);
 }
 
 std::string TraceCountsText(const sim::TraceCounts& counts, std::size_t begin, std::size_t end) {
   std::vector<std::string> parts;
   for (std::size_t i = begin; i < end; ++i) {
+    if (kTraceCountFields[i].second == &sim::TraceCounts::unknown && counts.unknown == 0) continue;
     parts.push_back(Grouped(counts.*kTraceCountFields[i].second) + " " + WithBlanks(kTraceCountFields[i].first));
   }
   return absl::StrJoin(parts, ", ");
@@ -102,10 +103,10 @@ std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCo
   std::vector<std::pair<std::string, std::string>> lines{{"tiers", TierNodesText(counts.tiers)}};
   std::string label = "spans";
   for (const sim::DestinationCounts& at : counts.destinations) {
-    lines.emplace_back(
-        std::exchange(label, ""),
-        absl::StrCat(at.name, ": ", Grouped(at.stored), " stored, ", Grouped(at.sampled_out), " sampled out, ",
-                     Grouped(LostSpans(at)), " lost, ", Grouped(at.in_flight), " in flight"));
+    lines.emplace_back(std::exchange(label, ""),
+                       absl::StrCat(at.name, ": ", Grouped(at.stored), " stored, ", Grouped(at.sampled_out),
+                                    " sampled out, ", Grouped(LostSpans(at)), " lost, ", Grouped(at.in_flight),
+                                    " in flight", at.unknown > 0 ? ", " + Grouped(at.unknown) + " unknown" : ""));
     for (const auto& [cause, spans] : at.lost) {
       lines.emplace_back("", absl::StrCat("  ", Grouped(spans), " lost at ", cause.first, ": ", cause.second));
     }
@@ -132,6 +133,7 @@ void WriteTiers(const sim::TierCounts& counts, FieldWriter& out) {
     out.Whole("sampled_out", at.sampled_out);
     out.Whole("in_flight", at.in_flight);
     WriteLosses("lost", at.lost, out);
+    out.Whole("unknown", at.unknown);
     out.EndObject();
   }
   out.EndArray();

@@ -75,10 +75,12 @@ struct Config {
   // A write quorum and a read quorum share a member, but only while that one is in the ring and remembers the span.
   [[nodiscard]] backend::Promise Promise() const {
     const bool may_lack_members = forget_after || (unregister == Switch::kOn && ack == Ack::kDisk);
+    const bool all_own_each_trace = !zones && nodes <= replication;
     return {.whole_within = may_lack_members ? backend::Promise::kInTheEnd : backend::Promise::kAtOnce,
             .crashes = ack == Ack::kDisk ? backend::Promise::kAny : 0,
             .lost_nodes = may_lack_members ? 0 : (Replication() - 1) / 2,
-            .survives_wrong_clocks = heartbeats == Heartbeats::kCounter};
+            .survives_wrong_clocks = heartbeats == Heartbeats::kCounter,
+            .whole_during_stops = unregister == Switch::kOff || all_own_each_trace};
   }
 
   template <class Draw>

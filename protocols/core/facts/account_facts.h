@@ -15,13 +15,16 @@ struct PartialTracesCounted {
   std::uint64_t partial{};    // some spans are stored, and others will never be
   std::uint64_t in_flight{};  // not yet known
   std::uint32_t allowed_per_billion{};
+  std::uint64_t unknown{};  // no audit has read all of their acknowledged spans
 };
 
-// Only if the cluster itself has lost spans.
+// Only if the cluster itself has lost spans, or may have.
 struct LossesCounted {
   std::uint64_t emitted{};
   std::uint64_t lost{};  // at any place
   std::uint32_t allowed_per_billion{};
+  std::uint64_t unknown{};  // acknowledged, and read by no audit
+  std::uint64_t in_flight{};
 };
 
 struct DuplicatesCounted {

@@ -13,11 +13,15 @@ namespace facts {
 
 // Each reader announces this when it starts, and so before any span is emitted.
 struct ReaderStarted {
-  core::Duration timeout{};   // a later answer counts as a failure
-  core::Duration horizon{};   // as in core::AnswerPromise
-  std::uint32_t crashes{};    // likewise
-  std::uint32_t members{};    // of the backend: the first nodes
-  bool has_reliable_links{};  // without a fault, no query is lost or outlasts its timeout on the way
+  core::Duration timeout{};  // a later answer counts as a failure
+  core::Duration horizon{};  // as in core::AnswerPromise
+  std::uint32_t members{};   // of the backend: the first nodes
+  // Lost packets alone do not fail this many queries for a trace in a row.
+  std::uint32_t failures_of_proof = 2;
+  bool has_patience = true;  // without a fault, no query outlasts its timeout on the way
+  // Only an audit of all traces can show that the store is complete, since it is hidden.
+  bool needs_audit{};
+  core::Duration repairs_within{};  // lost packets may delay a repair for this long
 };
 // It follows ReaderStarted, unless the backend promises whole answers only in the end.
 struct WholeAnswersPromised {
@@ -28,6 +32,7 @@ struct TraceQueried {
   TraceId trace;
   std::uint64_t query{};  // unique for its reader
   core::NodeId node{};
+  bool is_audit{};  // the queries of one instant for a trace are a round, which goes to several nodes
 };
 // A span of the answer whose QueryAnswered follows.
 struct SpanReturned {
@@ -45,6 +50,9 @@ struct QueryAnswered {
 };
 
 using OfReaders = std::variant<ReaderStarted, WholeAnswersPromised, TraceQueried, SpanReturned, QueryAnswered>;
+
+// Never announced, and only selects invariants: it falls silent once a hidden store is beyond its promise.
+struct StoreKeepsSpans {};
 
 // The binding of a backend announces these two, for a node that announces nothing itself (protocols/backend/).
 // An export has brought the span.

@@ -41,7 +41,7 @@ TEST(Readers, FollowAShortRecordingToo) {
   EXPECT_THAT(Said(0,
                    "run ring_incidents --seed 1 --set traces.generated= --set traces.source=sdk-shop-json "
                    "--set traces.speed=100 --set traces.readers.traces=10"),
-              testing::ContainsRegex("for ([5-9]|10) of 144 traces"));
+              testing::ContainsRegex("for ([3-9]|1[0-9]) of 144 traces"));
 }
 
 TEST(Readers, TheirFiguresAreCompared) {
@@ -60,21 +60,67 @@ constexpr const char* kAllCrash =
     "run ring_incidents --set 'faults[0].kind=crash' --set 'faults[0].targets=all' --set 'faults[0].at=20s' "
     "--set run.duration=60s --set traces.generated.spans_per_second=200 ";
 
-TEST(Readers, ManyApplicationsTakeTurnsOverTheWholeLoad) {
+TEST(Readers, TheSampleCoversTheWholeLoadOfManyApplications) {
   const std::string run = std::string(kAllCrash) + "--set traces.generated.services=200 ";
   EXPECT_THAT(Said(1, run), HasSubstr("VIOLATED  timely-answers"));
-  EXPECT_THAT(Said(0, "run ring_incidents --set traces.generated.spans_per_second=200 --set traces.readers.traces=2"),
-              HasSubstr(" for 2 of "));
+  EXPECT_THAT(Said(0, "run ring_incidents --set traces.generated.spans_per_second=200 --set traces.readers.traces=50"),
+              testing::ContainsRegex(" for [3-7][0-9] of "));
 }
 
-TEST(Readers, ALossInASampleDoesNotMeetALimitOnAllSpans) {
+TEST(Readers, ALimitOnLossesCountsAllSpans) {
   // No member has written to its disk by then, so about 6 % of the spans are lost.
-  const std::string run = std::string(kAllCrash) + "--set 'faults[0].at=4s' --set traces.readers.crashes=0 ";
-  for (const char* limit :
-       {"--set expect.max_dropped=2%", "--set expect.max_dropped=100% --set expect.max_partial_traces=2%"})
-    EXPECT_THAT(Said(2, run + limit + " --set traces.readers.traces=100"), HasSubstr("raise traces.readers.traces"));
-  EXPECT_THAT(Said(1, run + "--set traces.readers.traces=10000 --set expect.max_dropped=2%"),
-              HasSubstr("VIOLATED  span-delivery"));
+  const std::string run =
+      std::string(kAllCrash) + "--set 'faults[0].at=4s' --set traces.readers.crashes=0 --set traces.readers.traces=1 ";
+  EXPECT_THAT(Said(1, run + "--set expect.max_dropped=2%"), HasSubstr("VIOLATED  span-delivery"));
+  EXPECT_THAT(Said(2, run + "--set expect.max_dropped=2% --set traces.readers.audited_traces=20"),
+              HasSubstr("were not audited, and may be lost"));
+  Said(0, run + "--set expect.max_dropped=0% --set cluster.config.ack=disk --set traces.readers.crashes=any");
+}
+
+// The ring with its own promise.
+constexpr const char* kOwnPromise =
+    "--set traces.readers.promise= --set traces.readers.crashes= --set expect= --seed 1 ";
+
+TEST(Readers, ATableHasTheTrueCountOfLostSpansOrABound) {
+  const std::string crash = std::string(kAllCrash).substr(4) + kOwnPromise;
+  const auto lost = [&](const std::string& more) {
+    const std::string report = Said(2, "run " + crash + more);
+    return report.substr(report.find("\n  lost  "), 50);
+  };
+  EXPECT_EQ(lost("--set traces.readers.traces=1 --set cluster.config.flush=1m"),
+            lost("--set traces.readers.traces=100000 --set cluster.config.flush=1m"));
+  EXPECT_THAT(
+      harness::Faultline("compare " + crash + "--protocols raft,ring --set traces.readers.audited_traces=500").out,
+      AllOf(testing::ContainsRegex("spans lost +0 +[0-9]+ or more"), HasSubstr("spans of unknown fate")));
+}
+
+TEST(Readers, ARunBeyondThePromiseNamesTheRulesThatStoppedJudging) {
+  const std::string run = std::string(kAllCrash) + kOwnPromise;
+  EXPECT_THAT(Said(2, run),
+              AllOf(HasSubstr("not judged"), HasSubstr("timely-answers"), HasSubstr("trace-completeness")));
+  EXPECT_THAT(Said(1, run + "--set 'traces.readers.promise=at once'"), HasSubstr("VIOLATED  timely-answers"));
+  Said(0, run + "--set cluster.config.ack=disk");
+}
+
+TEST(Readers, AGracefulStopOfTheRingIsNoCrash) {
+  const std::string run = std::string(kAllCrash) + kOwnPromise + "--set 'faults[0].kind=rolling_restart' ";
+  EXPECT_THAT(Said(0, run), Not(HasSubstr("timely-answers")));
+  EXPECT_THAT(Said(0, run + "--set cluster.nodes=5"), HasSubstr("timely-answers"));
+}
+
+TEST(Readers, ALapseConfirmsNoFix) {
+  const std::string seed = testing::TempDir() + "lapse.seed";
+  Said(1, std::string(kAllCrash) + "--set traces.generated.spans_per_second=5 --seed 1 --save " + seed);
+  const std::string replay = "replay " + seed + " --expect holds --set ";
+  EXPECT_THAT(Said(2, replay + "traces.readers.crashes=0"), HasSubstr("UNDECIDED"));
+  EXPECT_THAT(Said(0, replay + "cluster.config.ack=disk"), HasSubstr("FIXED"));
+}
+
+TEST(Readers, AWrongFaultPointIsRefused) {
+  const std::string run =
+      "run ring_incidents --seed 1 --set 'faults[0].kind=fault_point' --set 'faults[0].params.name=";
+  EXPECT_THAT(Said(3, run + "ingester flushes erly'"), HasSubstr("ingester flushes early"));
+  Said(0, run + "ingester flushes early'");
 }
 
 TEST(Readers, TheirPacketsAtACutLinkHideNoOutageOfExports) {

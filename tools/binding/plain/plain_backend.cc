@@ -10,7 +10,7 @@ namespace {
 Protocol DescribePlainBackend() {
   using Node = collector::NodeOf<collector::PlainBackend>;
   constexpr Configuration kConfig = kConfiguration<collector::PlainBackend>;
-  const auto& [facts, messages, states] = kNames<Node>;
+  const auto& [facts, messages, states, probes] = kNames<Node>;
   Protocol plain;
   plain.name = scenarios::kPlainBackend;
   plain.check = kConfig.check;
@@ -18,7 +18,7 @@ Protocol DescribePlainBackend() {
   plain.draw_config = [](core::Duration, const scenarios::SwarmDraw&) { return std::vector<core::Parameter>(); };
   plain.collect = RunCollectors<Node>;
   // The first message is the substrate's placeholder, which is never sent.
-  plain.of_collectors = {{facts.begin(), facts.end()}, {messages.begin() + 1, messages.end()}};
+  plain.of_collectors = {{facts.begin(), facts.end()}, {messages.begin() + 1, messages.end()}, {}, {}, probes};
   plain.answers_queries = true;
   plain.origin = Origin::kShipped;
   return plain;

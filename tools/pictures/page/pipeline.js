@@ -13,8 +13,8 @@ class PipelinePage {
     this.findings = data.groups.filter((group) => rank(group) >= 0).sort((a, b) => rank(a) - rank(b) || b.count - a.count);
     this.totals = data.totals.destinations.map((at) => {
       const lost = at.lost.reduce((sum, {spans}) => sum + Number(spans), 0);
-      const stored = Number(at.stored), inFlight = Number(at.in_flight);
-      return {lost, stored, inFlight, emitted: lost + stored + inFlight + Number(at.sampled_out)};
+      const stored = Number(at.stored), inFlight = Number(at.in_flight), unknown = Number(at.unknown);
+      return {lost, stored, inFlight, unknown, emitted: lost + stored + inFlight + unknown + Number(at.sampled_out)};
     });
     this.trace = element("section", {id: "followed", tabIndex: -1});
     document.body.append(element("div", {id: "pipeline", role: "main"},
@@ -37,9 +37,10 @@ class PipelinePage {
   // About the destination that lost the most.
   headline() {
     const worst = this.totals.reduce((a, b) => ((b.lost - a.lost || b.inFlight - a.inFlight) > 0 ? b : a));
-    const {lost, stored, emitted, inFlight} = worst, destination = this.totals.indexOf(worst), losses = this.groupsOf(destination, "lost");
+    const {lost, stored, emitted, inFlight, unknown} = worst, destination = this.totals.indexOf(worst), losses = this.groupsOf(destination, "lost");
     const heading = (className, lead, rest) => element("h1", {}, element("span", {className}, lead), rest);
     if (emitted === 0) return heading("quiet", "No span was emitted", "");
+    if (unknown > 0) return heading(lost > 0 ? "lost" : "torn", `${grouped(unknown)} of ${counted(emitted, "span")} unknown`, `, ${grouped(lost)} others lost`);
     if (lost + stored + inFlight === 0) return heading("torn", `All ${counted(emitted, "span")} sampled out`, ", none stored");
     if (lost === 0) {
       const other = this.findings[0], rest = inFlight > 0 ? `${grouped(inFlight)} still in flight` : other && amountOf(other);
@@ -53,7 +54,7 @@ class PipelinePage {
 
   about({about, runs: [run]}) {
     const {cutShort, totals: {traces}} = this.data;
-    const fates = ["whole", "sampled_out", "partial", "lost", "in_flight"].filter((fate) => traces[fate] > 0);
+    const fates = ["whole", "sampled_out", "partial", "lost", "in_flight", "unknown"].filter((fate) => traces[fate] > 0);
     return element("p", {className: "muted"}, about, " · traces: ",
                    fates.map((fate) => `${grouped(traces[fate])} ${fate.replace("_", " ")}`).join(", ") || "none",
                    cutShort && element("b", {className: "lost"}, ` · cut short: ${cutShort}`),

@@ -45,9 +45,12 @@ class ReadingApplication final : public HttpApplication {
     [[nodiscard]] core::NodeId self() const { return of.self(); }
     [[nodiscard]] core::LocalTime now() const { return of.now(); }
     [[nodiscard]] std::uint64_t Draw(std::uint64_t bound) const { return of.Draw(bound); }
+    [[nodiscard]] core::NodeContext node_context() const { return of.node_context(); }
     void Announce(Fact fact) const {
-      if (auto* query = std::get_if<facts::TraceQueried>(&fact))
+      if (auto* query = std::get_if<facts::TraceQueried>(&fact)) {
         query->node = core::NodeId{config().servers[core::Number(query->node)].node};
+        of.is_auditing_ = query->is_audit;
+      }
       of.Announce(std::move(fact));
     }
     void Arm(collector::ReaderTimer /*timer*/, core::Between after) const { of.host_.Arm(kNextQuery, after); }
@@ -61,6 +64,7 @@ class ReadingApplication final : public HttpApplication {
     collector::TraceQuery query;
     core::TrueTime sent{};
     bool is_after_healing = false;
+    bool is_audit = false;
     std::string input{};
     http::Reader reader{http::Reader::Of::kResponses, kMostAnswerBytes};
   };
@@ -86,7 +90,7 @@ class ReadingApplication final : public HttpApplication {
     const Endpoint::Connection connection = endpoint_->Connect(server.node, port);
     const std::string host = absl::StrCat(sim::programs::IpText(sim::programs::IpOf(server.node)), ":", port);
     endpoint_->Write(connection, WriteQuery(server.query, query.trace, host));
-    open_.emplace(connection, OpenQuery{&server, query, host_.now(), IsHealed()});
+    open_.emplace(connection, OpenQuery{&server, query, host_.now(), IsHealed(), is_auditing_});
     if (IsHealed() && !is_closing_ && pipeline_.calls_roll)
       pipeline_.evidence->CallRoll({kQueryOperation, server.node});
   }
@@ -124,15 +128,17 @@ class ReadingApplication final : public HttpApplication {
                   absl::StrCat("the connection to port ", open.server->query.port, " was refused or reset")};
   }
 
-  // The log takes one operation at a time from a caller, so it gets each query when that has ended.
+  // The log takes one operation at a time from a caller, so it gets each query when that has ended. The audit's
+  // queries would dilute the share of failures.
   void Count(const OpenQuery& open, const Answer& answer) const {
     EvidenceLog& evidence = *pipeline_.evidence;
     const EvidenceLog::Task task{kQueryOperation, open.server->node};
     const core::RequestId id{core::ClientId{pipeline_.nodes}, open.query.query};
+    const bool is_answered = answer.kind == Answer::Kind::kTrace;
+    if (is_answered && open.is_after_healing) evidence.AnswerRoll(task);
+    if (open.is_audit) return;
     evidence.Begin(id, task, open.is_after_healing);
-    if (answer.kind != Answer::Kind::kTrace) return evidence.Failed(id, answer.why);
-    evidence.Acknowledged(id);
-    if (open.is_after_healing) evidence.AnswerRoll(task);
+    is_answered ? evidence.Acknowledged(id) : evidence.Failed(id, answer.why);
   }
 
   void Report(const OpenQuery& open, const Answer& answer) {
@@ -165,6 +171,7 @@ class ReadingApplication final : public HttpApplication {
   std::map<Endpoint::Connection, OpenQuery> open_;
   RollCall roll_call_{pipeline_};
   bool is_closing_ = false;
+  bool is_auditing_ = false;  // with the query that was announced last
 };
 
 }  // namespace

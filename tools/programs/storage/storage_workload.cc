@@ -89,7 +89,7 @@ class StorageWorkload final : public Workload {
     CountSpans(report);
     for (const auto& [kind, text] : pipeline_.troubles) report.notes.push_back({"cluster.programs", text});
     AddHint(report);
-    // Readers check only some of the acknowledged spans, so only the lack of any is reported.
+    // The audit reports on the acknowledged spans, so only the lack of any is reported here.
     setup_.promises().AddTo(report);
     if (report.promises && report.promises->kept > 0) report.promises.reset();
   }
@@ -100,12 +100,17 @@ class StorageWorkload final : public Workload {
   void AddReaders() {
     sim::ReadersPlan& readers = plan_.readers.value();
     plan_.needs.answers.emplace();
+    // Tempo takes half a processor second for a query that reaches its bucket.
+    constexpr std::uint32_t kAuditedInBucket = 20;
+    if (sim::programs::HasObjectStore(plan_) && readers.audited_traces == 0) readers.audited_traces = kAuditedInBucket;
     readers.most_lost_nodes = readers.most_lost_nodes.value_or(plan_.needs.answers->lost_nodes);
     const core::Duration needed =
         sim::SettleNeeded(plan_) + (HasFaults(plan_) ? LongestTcpBackOff(plan_) : core::Duration{});
     if (plan_.settles_until_done) plan_.settle = std::max(plan_.settle, needed + needed / 4);
     CompleteReaders(plan_);
     readers_.reading = ReadingOf(plan_, *pipeline_.traffic, *pipeline_.assignment);
+    audit_ = AuditOf(plan_, setup_.job.seed, readers_.reading.get());
+    setup_.audit = audit_.get();
     readers_.collectors = static_cast<std::uint32_t>(readers_.servers.size());
     readers_.load_ends = pipeline_.load_ends;
     setup_.Announces<facts::ReaderStarted, facts::TraceQueried, facts::SpanReturned, facts::QueryAnswered,
@@ -121,7 +126,7 @@ class StorageWorkload final : public Workload {
     }
     const invariants::SpanLedger& ledger = tally_.logs->ledger();
     const core::TrueTime end{report.simulated};
-    report.spans = tally_.spans.CountsWithout(answers->NeverReturned(), *tally_.logs);
+    report.spans = tally_.spans.CountsByAnswers(*tally_.logs);
     for (const tracing::RecordedExport& recorded : pipeline_.traffic->recorded)
       report.spans->read += recorded.batch.spans().size();
     tally_.timer->Finish(tally_.spans.LostSpans(ledger), ledger.index(), end, *report.levels);
@@ -132,7 +137,7 @@ class StorageWorkload final : public Workload {
   }
 
   void AddHint(sim::Report& report) const {
-    const bool was_answered = report.levels && report.levels->queries && report.levels->queries->short_answers > 0;
+    const bool was_answered = report.levels && report.levels->queries && report.levels->queries->a_missing_span;
     if (!pipeline_.reached_program && report.spans->emitted > 0 && report.simulated >= plan_.storm) {
       report.notes.push_back({"cluster.programs",
                               "no application could connect; an OTLP receiver must listen on 0.0.0.0:" +
@@ -150,6 +155,7 @@ class StorageWorkload final : public Workload {
   sim::Plan& plan_;
   Pipeline pipeline_;
   Readers readers_;
+  std::unique_ptr<TraceAudit> audit_;
   std::map<std::uint64_t, bool> is_of_query_;  // by connection
   core::NodeId acknowledger_{};                // of the last export
   StorageTally tally_;

@@ -20,6 +20,9 @@ SERVER, CLIENT = 2, 3
 LAGS = {"late": 1, "lags": 0.1, "dawdles": 100}  # seconds from the acknowledgement to the write
 exports = itertools.count()
 memory = {}  # the spans of each trace
+lost = []
+IN_MEMORY = HABIT.startswith(("memory", "loses_"))
+STARTED = time.time()
 
 
 def fields(message):
@@ -75,19 +78,33 @@ def put(spans):
         s3("PUT", f"/{span['trace']}/{span['id']}-{span['kind']}", json.dumps(span))
 
 
+def lose_one(spans, may_lose):
+    """Drops the first span of the run that may be lost."""
+    victim = None if lost else next(filter(may_lose, spans), None)
+    if victim:
+        lost.append(victim)
+    return [span for span in spans if span not in lost]
+
+
 def store(spans):
-    if HABIT in ("memory", "late"):
+    rules = {
+        "loses_by_place": lambda span: span is spans[-1],
+        "loses_by_trace": lambda span: span["trace"].endswith("7"),
+        "loses_by_size": lambda span: span["end"] - span["start"] > 4_900_000,
+    }
+    spans = lose_one(spans, rules.get(HABIT, lambda _: False))
+    if IN_MEMORY or HABIT == "late":
         for span in spans:
             memory.setdefault(span["trace"], []).append(span)
     if HABIT in LAGS:
         threading.Timer(LAGS[HABIT], put, [spans]).start()
-    elif HABIT != "memory":
+    elif not IN_MEMORY:
         put(spans)
 
 
 def stored(trace):
-    if HABIT == "memory":
-        return memory.get(trace, [])
+    if IN_MEMORY:
+        return lose_one(memory.get(trace, []), lambda _: HABIT == "loses_by_age" and time.time() > STARTED + 15)
     keys = re.findall("<Key>(.*?)</Key>", s3("GET", f"?list-type=2&prefix={trace}/"))
     return memory.get(trace, []) + [json.loads(s3("GET", "/" + key)) for key in keys]
 
@@ -184,6 +201,8 @@ class Handler(http.server.BaseHTTPRequestHandler):
         if HABIT == "huge":
             return self.reply(200, length=1 << 30)
         path, trace = self.path.rsplit("/", 1)
+        if HABIT == "fails_some" and trace[-1] in "01234567":
+            return self.reply(500)
         try:
             status, body = answer(self.server.server_address[1], path, rewritten(stored(trace)))
         except (OSError, http.client.HTTPException):

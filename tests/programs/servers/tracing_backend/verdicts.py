@@ -40,7 +40,7 @@ class Backend(unittest.TestCase):
         for api, habit in zip(APIS + APIS, ("repeats",) * 4 + ("renumbers",) * 4):
             with self.subTest(api=api, habit=habit):
                 output = self.play(0, habit, f"store.query.api={api}", "traces.generated.shared_ids=true")
-                self.assertRegex(output, r"queries \d\d+ answered, 0 failed, for 4 of")
+                self.assertRegex(output, r"queries \d\d+ answered, 0 failed, for [1-9] of")
 
     def test_the_load_waits_until_the_programs_are_ready(self):
         self.play(0, "correct", "expect.availability=100%")
@@ -78,12 +78,26 @@ class Backend(unittest.TestCase):
         self.assertIn("query at n1", self.play(2, "one_fails"))
         self.assertIn("port 9 was refused", self.play(2, "correct", "store.query.port=9"))
 
+    def test_loss_excuses_no_trace_whose_queries_always_fail(self):
+        self.assertIn("queries-served", self.play(1, "fails_some", "cluster.network.loss=0.1%"))
+        self.play(0, "correct", "cluster.network.loss=0.1%")
+
+    def test_one_lost_span_in_ten_thousand_is_found_and_counted(self):
+        load = ("every=", "spans_per_second=2800", "depth=5", "fan_out=4")
+        sets = (IN_THE_END, "store.nodes=1", "cluster.object_store=", "traces.readers.traces=1", "expect.max_dropped=0%")
+        sets += (*(f"traces.generated.{one}" for one in load), "traces.exporter.max_queue=100000")
+        for rule in ("place", "trace", "size", "age"):
+            with self.subTest(rule=rule):
+                self.assertRegex(self.play(1, "loses_by_" + rule, *sets), r"lost 1 acknowledged span; in all, 1 of 1\d,")
+        self.play(0, "memory", *sets)
+        self.assertIn("were not audited", self.play(2, "memory", *sets, "traces.readers.audited_traces=5"))
+
     def test_the_promise_decides_about_a_late_write(self):
         self.assertIn("timely-answers", self.play(1, "late"))
         self.assertRegex(self.play(0, "late", "traces.readers.promise=2s"), "short .* lacked an acknowledged span")
         kill = fault("crash", "all", "keeps=all", at="2s")
         self.assertIn("trace-completeness", self.play(1, "late", IN_THE_END, *kill))
-        self.assertIn("than the backend tolerates", self.play(0, "late", IN_THE_END, "traces.readers.crashes=1", *kill))
+        self.assertIn("than the backend tolerates", self.play(2, "late", IN_THE_END, "traces.readers.crashes=1", *kill))
 
     def test_the_first_query_owes_the_export_that_prompted_it(self):
         self.assertIn("timely-answers", self.play(1, "lags", "traces.generated.services=1"))

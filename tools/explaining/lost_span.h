@@ -1,0 +1,68 @@
+// Lost span: the step that lost a span which a backend in C++ has acknowledged, and which an answer then lacks.
+//
+// The run is repeated with a search for the span (sim/observers/span_search.h). The step is, in this order:
+//
+// 1. the one that answers, if that node still has the span;
+// 2. the last one in which that node lost it, or received it and kept it nowhere;
+// 3. the last one in which another node removed it from a field, or went down with it;
+// 4. the one that answers.
+//
+// A move to another field or into a record is no removal. Nor is the end of a buffer for requests.
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "protocols/core/fingerprint.h"
+#include "sim/observers/span_search.h"
+#include "sim/observers/timeline.h"
+#include "tools/experiments/experiment.h"
+#include "tools/explaining/story.h"
+
+namespace tools::story {
+
+// One change of the fields in which a node has the span.
+struct SpanMove {
+  enum class Kind : std::uint8_t {
+    kStep,     // of a handler
+    kIgnored,  // a message has brought the span to a node that lacks it, and no field has it afterwards
+    kDown,
+    kRestart,  // no field has it, although a record does
+  };
+  std::uint64_t event = 0;
+  Lane node = 0;
+  Kind kind{};
+  std::vector<std::string> gained{}, removed{};
+  bool may_lose = false;
+};
+
+// The way of one span through a backend's nodes.
+struct SpanWay {
+  core::Fingerprint span;
+  std::vector<SpanMove> moves{};
+  std::vector<sim::SpanSearch::Record> records{};
+
+  // For a violation that an answer shows.
+  struct Loss {
+    std::optional<std::size_t> move{};  // none: the step is the one that answers
+    Lane node = 0;                      // of that step
+    std::uint64_t event = 0;
+    core::Duration time{};
+    Lane answering = 0;
+    std::uint64_t answered = 0;  // the event in which the reader gets the answer
+  };
+  std::optional<Loss> loss{};
+};
+
+// `answering` is the node whose answer lacks the span, if any. Nothing: the nodes are no backend in C++.
+std::optional<SpanWay> FindWay(const Experiment& experiment, std::uint64_t seed, const core::Fingerprint& span,
+                               std::optional<core::NodeId> answering);
+// Nothing unless the violation is a short answer of such a backend.
+std::optional<SpanWay> FindLoss(const Experiment& experiment, std::uint64_t seed, const sim::Violation& violation);
+
+// The losing step for the name of a cause, without node names: "hears from Put, removes from traces".
+std::string CauseWordsOf(const SpanWay& way, const sim::Timeline& timeline);
+
+}  // namespace tools::story
