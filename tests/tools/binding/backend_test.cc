@@ -181,7 +181,8 @@ struct Told {
 };
 Told Tell(const std::string& defect, const Sets& sets) {
   const Explanation told = Explain(ExperimentOf(defect, sets), 1, {.runs = 0}).value();
-  Told result{.cause = told.losing_step};
+  Told result;
+  result.cause = told.losing_step;
   for (const story::Line* line : told.story->Choose(told.story->most_explained)) {
     result.story += told.story->Sentence(*line) + "\n";
     if (line->event == told.event_to_debug && line->proves) result.line_to_debug = told.story->Sentence(*line);

@@ -84,11 +84,13 @@ class Backend(unittest.TestCase):
 
     def test_one_lost_span_in_ten_thousand_is_found_and_counted(self):
         load = ("every=", "spans_per_second=2800", "depth=5", "fan_out=4")
-        sets = (IN_THE_END, "store.nodes=1", "cluster.object_store=", "traces.readers.traces=1", "expect.max_dropped=0%")
-        sets += (*(f"traces.generated.{one}" for one in load), "traces.exporter.max_queue=100000")
+        sets = (IN_THE_END, "store.nodes=1", "cluster.object_store=", "traces.readers.traces=1")
+        sets += ("expect.max_dropped=0%", "traces.exporter.max_queue=100000")
+        sets += tuple(f"traces.generated.{one}" for one in load)
         for rule in ("place", "trace", "size", "age"):
             with self.subTest(rule=rule):
-                self.assertRegex(self.play(1, "loses_by_" + rule, *sets), r"lost 1 acknowledged span; in all, 1 of 1\d,")
+                output = self.play(1, "loses_by_" + rule, *sets)
+                self.assertRegex(output, r"lost 1 acknowledged span; in all, 1 of 1\d,")
         self.play(0, "memory", *sets)
         self.assertIn("were not audited", self.play(2, "memory", *sets, "traces.readers.audited_traces=5"))
 
