@@ -58,6 +58,7 @@ MAY_ASK_FOR_PROGRAMS = {
     "sim/region_notes.cc": "only simulated applications can be kept in their region",
     "sim/run.cc": "a crash in the simulated kernel is a bug of faultline, not a violation of no-crash",
     "tools/applicability/exclusions.cc": "programs state no guarantees, and may make spans without simulated traffic",
+    "tools/binding/readers.cc": "only some programs take queries, and each accepts few connections",
     "tools/commands/size_command.cc": "the programs' object store is a tier to the engine, but no tier of collectors",
     "tools/explaining/step_recording.cc": "a scenario of programs has their code, so it differs between two builds",
     "tools/pictures/pipeline.cc": "programs that forward spans are a stage before faultline's own backend",
