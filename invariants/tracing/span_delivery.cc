@@ -114,7 +114,7 @@ struct SpanDelivery {
     if (f.lost <= most)
       return Ruling::Undecided(core::Texts(f.unknown, " of ", f.emitted, " spans were not audited, and may be lost"));
     return Ruling::Broken(core::Texts(f.lost, " of ", f.emitted,
-                                      " spans were lost, also by the cluster; the scenario allows ",
+                                      " spans were lost, counting the cluster's own losses; the scenario allows ",
                                       core::FormatPartsPerBillion(f.allowed_per_billion)));
   }
   std::vector<Ruling> AtEnd() const {

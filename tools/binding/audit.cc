@@ -35,9 +35,10 @@ core::TrueTime TraceAudit::ReadyAt(const AnswerView::Trace& trace) const {
   return std::max(earliest, answers.settle().follows_progress ? ready : std::min(ready, latest));
 }
 
+// The sample comes last, since its readers read it anyway, and the audit may have a budget.
 void TraceAudit::Schedule(std::uint32_t place, core::TrueTime at) {
   traces_[place].is_busy = true;
-  due_.emplace(at, core::FingerprintOf(std::pair(seed_, place)).high, place);
+  due_.emplace(at, Healed()->traces()[place].is_followed, core::FingerprintOf(std::pair(seed_, place)).high, place);
 }
 
 void TraceAudit::Update() {
@@ -110,7 +111,7 @@ core::Duration TraceAudit::TakeDue(core::List<Query>& due) {
   if (!began_) began_ = now;
   Update();
   while (!due_.empty() && std::get<0>(due_.top()) <= now && open_.size() < window_) {
-    const std::uint32_t place = std::get<2>(due_.top());
+    const std::uint32_t place = std::get<3>(due_.top());
     due_.pop();
     const core::TrueTime ready = ReadyAt(answers->traces()[place]);
     ready <= now ? OpenRound(place, due) : Schedule(place, ready);

@@ -48,8 +48,8 @@ class TraceAudit final : public collector::Auditor {
 
  private:
   using AnswerView = invariants::AnswerView;
-  // Its time, a number that the seed draws, and the trace's place in the view.
-  using Due = std::tuple<core::TrueTime, std::uint64_t, std::uint32_t>;
+  // Its time, whether the trace is of the sample, a number that the seed draws, and the trace's place in the view.
+  using Due = std::tuple<core::TrueTime, bool, std::uint64_t, std::uint32_t>;
   struct Progress {
     bool is_busy = false;  // it is due, or its round is open
     bool is_begun = false;

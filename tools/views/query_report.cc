@@ -51,7 +51,8 @@ LabelledLines DescribeQueries(const Summary& summary) {
   if (counts.audit.answered + counts.audit.failed > 0)
     lines.emplace_back("audit", query_report::AuditText(counts.audit));
   if (summary.spans.unknown > 0)
-    lines.emplace_back("unknown", Count(summary.spans.unknown, "acknowledged span") + " got no audit, and may be lost");
+    lines.emplace_back("unknown",
+                       Count(summary.spans.unknown, "acknowledged span") + " went unread at the end, and may be lost");
   if (const std::optional<core::Duration> at = summary.levels.first_beyond_promise) {
     const std::string when =
         summary.spans.runs > 1 ? "in " + Count(summary.levels.runs_beyond_promise, "run") : "by " + Rounded(*at);

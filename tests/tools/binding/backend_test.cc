@@ -268,6 +268,10 @@ TEST_F(Backend, SpansBeyondTheBudgetOfTheAuditAreUnknown) {
   }
 }
 
+TEST_F(Backend, TheBudgetOfTheAuditGoesToUnreadTraces) {
+  EXPECT_EQ(Play("none", {"traces.readers.audited_traces=3"}).levels->queries->audit.unread, 3U);
+}
+
 TEST_F(Backend, AStopIsACrashForANodeThatDoesNotDrain) {
   EXPECT_TRUE(Play("none", {"faults[0].kind=shutdown", "traces.readers.crashes=0"}).beyond_promise);
   EXPECT_FALSE(Play("none", {"faults[0].kind=shutdown", "traces.readers.crashes=1"}).beyond_promise);

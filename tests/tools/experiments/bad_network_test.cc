@@ -345,7 +345,7 @@ TEST_F(BadNetwork, ANewDiskHidesNoLostSpan) {
               AllOf(HasSubstr("inconclusive"), HasSubstr("disks must be intact"), ContainsRegex("lost at cluster")));
   EXPECT_THAT(Faultline("fuzz s.txtpb --runs 3").out,
               AllOf(ContainsRegex("excused +3 runs"), HasSubstr("cluster.disk.budget")));
-  EXPECT_THAT(Exits(1, "run s.txtpb --set expect.max_dropped=0%"), HasSubstr("also by the cluster"));
+  EXPECT_THAT(Exits(1, "run s.txtpb --set expect.max_dropped=0%"), HasSubstr("the cluster's own losses"));
   EXPECT_THAT(Faultline("run s.txtpb --set expect.max_dropped=90%").out, Not(HasSubstr("VIOLATED")));
 }
 
