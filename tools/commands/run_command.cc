@@ -102,7 +102,7 @@ std::string NeverAnnounced(const sim::Report& report) {
   for (const auto& [fact, times] : report.announced) {
     if (times == 0) facts.push_back(fact);
   }
-  if (facts.empty()) return "";
+  if (facts.empty() || report.beyond_promise) return "";
   return "declared      and never announced in this run: " + Readable(absl::StrJoin(facts, ", ")) + "\n";
 }
 

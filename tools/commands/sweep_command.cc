@@ -125,9 +125,13 @@ std::vector<std::string> SweepNotes(const std::vector<SweepColumn>& columns) {
   std::vector<std::string> notes;
   for (const auto& [name, summary, counts] : columns) {
     for (const auto& [note, runs] : summary.notes) columns_of[note].push_back(name);
-    if (const std::uint64_t untested = SumOf(summary.demands, &TargetTotals::untested); untested > 0)
+    const std::uint64_t beyond = summary.levels.runs_beyond_promise;
+    if (beyond > 0)
+      notes.push_back(absl::StrCat("column ", name, ": more nodes crashed than the promise allows in ", beyond, " of ",
+                                   Count(summary.runs, "run")));
+    if (const std::uint64_t untested = SumOf(summary.demands, &TargetTotals::untested); untested > beyond)
       notes.push_back(absl::StrCat("column ", name, ": the faults had no effect, or tested no acknowledged write, in ",
-                                   untested, " of ", Count(summary.runs, "run")));
+                                   untested - beyond, " of ", Count(summary.runs, "run")));
     for (const std::string& unmet : UnmetDemandsText(summary.demands))
       notes.push_back(absl::StrCat("column ", name, ": ", unmet));
     if (summary.unfinished == 0) continue;

@@ -93,10 +93,14 @@ Value Delay(Of of) {
   return 100 * lost > (100 - kPercent) * delays.count() ? Reading::kNever : kPending;
 }
 
+// A hidden store may lose a span that it has acknowledged, and that the timer has therefore seen as stored.
 template <sim::SpanStage kStage>
 Value NotArrived(Of of) {
-  return HasStage(of, kStage) ? Value(of.levels.delays->stages[static_cast<std::size_t>(kStage)].never())
-                              : std::nullopt;
+  if (!HasStage(of, kStage)) return std::nullopt;
+  const sim::SpanLosses& losses = of.summary.spans.losses;
+  const auto unreturned = losses.find({"cluster", "not_returned"});
+  return Value(of.levels.delays->stages[static_cast<std::size_t>(kStage)].never() +
+               (kStage == kAcknowledged || unreturned == losses.end() ? 0 : unreturned->second));
 }
 
 Value Available(Of of) { return If(of.service->storm_microseconds > 0, of.service->Available()); }
@@ -704,7 +708,7 @@ std::string ScopeOf(const ServiceTotal& service) {
 
 // These may be higher if the fate of some spans is unknown.
 constexpr auto kOfLosses = std::to_array<std::string_view>(
-    {"spans_lost", "spans_lost_at", "acknowledged_spans_lost", "traces_partial", "traces_lost"});
+    {"spans_lost", "spans_lost_at", "acknowledged_spans_lost", "spans_not_stored", "traces_partial", "traces_lost"});
 
 // Reads one figure in each of its scopes.
 class Reader {

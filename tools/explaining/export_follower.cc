@@ -18,6 +18,7 @@ std::string TermsOf(const ExportPacket& answer) {
 std::set<std::uint64_t> SpansIn(const tracing::Batch& batch, const SpanSubject& subject) {
   std::set<std::uint64_t> ids;
   for (const tracing::SpanSummary& span : batch.spans()) {
+    if (subject.has_way && span.content.high != subject.content.high) continue;  // such as another report of it
     if (collector::ToFact(span.trace) == subject.trace && subject.Follows(span.id.value)) ids.insert(span.id.value);
   }
   return ids;

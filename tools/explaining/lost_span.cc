@@ -23,8 +23,8 @@ using Moved = SpanMove::Kind;
 // One repetition of the run.
 class Search {
  public:
-  using Facts = std::variant<facts::SpanEmitted, facts::SpanCarried, facts::SpanAcknowledged, facts::TraceQueried,
-                             facts::SpanReturned, facts::QueryAnswered, facts::Restarted>;
+  using Facts = std::variant<facts::SpanEmitted, facts::SpanCarried, facts::SpanReceived, facts::SpanAcknowledged,
+                             facts::TraceQueried, facts::SpanReturned, facts::QueryAnswered, facts::Restarted>;
 
   Search(const core::Fingerprint& span, std::uint32_t members, std::vector<sim::SpanSearch::Period> exact)
       : span_(span), members_(members), search_(span, std::move(exact)) {}
@@ -52,11 +52,14 @@ class Search {
   // The last answer of this node that lacked the span; 0: none did.
   [[nodiscard]] std::uint64_t ShortAnswerOf(Lane node) const { return short_.contains(node) ? short_.at(node) : 0; }
 
-  [[nodiscard]] std::vector<SpanMove> Moves() const {
+  [[nodiscard]] std::vector<SpanMove> Moves(const std::vector<sim::Cause>& causes) const {
     std::map<std::pair<std::uint64_t, Lane>, const sim::SpanSearch::Holding*> steps;
     for (const auto& step : receipts_) steps[step];
     for (const auto& step : restarts_) steps[step];
     for (const sim::SpanSearch::Holding& holding : search_.holdings()) steps[{holding.event, holding.node}] = &holding;
+    std::set<std::uint64_t> passing;  // events that have sent the span
+    for (const auto& [event, node] : receipts_) passing.insert(causes.at(event - 1).sent_by);
+    for (const std::uint64_t event : returns_) passing.insert(causes.at(event - 1).sent_by);
     std::map<Lane, std::vector<Field>> held;
     std::vector<SpanMove> moves;
     for (const auto& [step, holding] : steps) {
@@ -65,9 +68,14 @@ class Search {
       SpanMove move = MoveOf(step.first, step.second, before, held[step.second]);
       if (holding != nullptr && holding->is_down) move.kind = Moved::kDown;
       if (move.kind == Moved::kDown) move.may_lose = !before.empty() && !HasRecord(move.node, move.event);
-      const bool is_idle = holding == nullptr && before.empty();
-      if (is_idle && restarts_.contains(step) && HasRecord(move.node, move.event)) move.kind = Moved::kRestart;
-      if (is_idle && receipts_.contains(step)) move.kind = Moved::kIgnored;
+      const bool is_idle = holding == nullptr && !move.was_stored && !Writes(move.node, move.event);
+      if (is_idle && before.empty() && restarts_.contains(step) && HasRecord(move.node, move.event))
+        move.kind = Moved::kRestart;
+      const bool is_retry = !before.empty() && exports_.contains(move.event);
+      if (is_idle && receipts_.contains(step) && !passing.contains(move.event) && !is_retry) {
+        move.kind = Moved::kIgnored;
+        move.is_of_query = IsOfQuery(move.event, causes);
+      }
       move.may_lose |= move.kind == Moved::kRestart || move.kind == Moved::kIgnored;
       if (move.may_lose || !move.gained.empty() || !move.removed.empty()) moves.push_back(std::move(move));
     }
@@ -83,6 +91,11 @@ class Search {
     }
     return stores;
   }
+  [[nodiscard]] bool WasEverStored(std::uint64_t event) const {
+    return std::ranges::any_of(search_.holdings(), [&](const sim::SpanSearch::Holding& holding) {
+      return holding.event <= event && !std::ranges::all_of(WithoutQueries(holding.fields), &Field::has_exports);
+    });
+  }
 
  private:
   void Note(Lane /*node*/, const facts::SpanEmitted& f) { trace_ = f.trace; }
@@ -91,11 +104,18 @@ class Search {
     search_.Expect(node);
     receipts_.emplace(CurrentEvent(), node);
   }
+  void Note(Lane /*node*/, const facts::SpanReceived& /*f*/) { exports_.insert(CurrentEvent()); }
   void Note(Lane /*node*/, const facts::SpanAcknowledged& /*f*/) {
     if (!std::exchange(answers_.is_acknowledged, true)) acknowledged_ = CurrentEvent();
   }
-  void Note(Lane reader, const facts::TraceQueried& f) { answers_.Ask(reader, f.query); }
-  void Note(Lane /*reader*/, const facts::SpanReturned& /*f*/) { answers_.is_in_answer = true; }
+  void Note(Lane reader, const facts::TraceQueried& f) {
+    answers_.Ask(reader, f.query);
+    queries_.insert(CurrentEvent());
+  }
+  void Note(Lane /*reader*/, const facts::SpanReturned& /*f*/) {
+    answers_.is_in_answer = true;
+    returns_.insert(CurrentEvent());
+  }
   void Note(Lane reader, const facts::QueryAnswered& f) {
     if (!answers_.Answer(reader, f).value_or(true)) short_[core::Number(f.node)] = CurrentEvent();
   }
@@ -109,6 +129,15 @@ class Search {
     });
     return fields;
   }
+  [[nodiscard]] bool IsOfQuery(std::uint64_t event, const std::vector<sim::Cause>& causes) const {
+    while (event != 0 && !queries_.contains(event)) event = causes.at(event - 1).sent_by;
+    return event != 0;
+  }
+  [[nodiscard]] bool Writes(Lane node, std::uint64_t event) const {
+    return std::ranges::any_of(search_.records(), [&](const sim::SpanSearch::Record& record) {
+      return record.node == node && record.written == event;
+    });
+  }
   [[nodiscard]] bool HasRecord(Lane node, std::uint64_t event) const {
     return std::ranges::any_of(search_.records(), [&](const sim::SpanSearch::Record& record) {
       const std::uint64_t ended = std::max(record.lost, record.replaced);
@@ -118,7 +147,9 @@ class Search {
   [[nodiscard]] SpanMove MoveOf(std::uint64_t event, Lane node, const std::vector<Field>& before,
                                 const std::vector<Field>& after) const {
     SpanMove move{event, node};
+    move.was_stored = !std::ranges::all_of(before, &Field::has_exports);
     for (const Field& field : before) {
+      if (!move.was_stored) move.buffers.push_back(field.name);
       if (std::ranges::count(after, field) > 0) continue;
       move.removed.push_back(field.name);
       move.may_lose |= !field.has_exports;
@@ -126,10 +157,7 @@ class Search {
     for (const Field& field : after) {
       if (std::ranges::count(before, field) == 0) move.gained.push_back(field.name);
     }
-    const auto is_written = [&](const sim::SpanSearch::Record& one) {
-      return one.node == node && one.written == event;
-    };
-    const bool is_saved = !after.empty() && std::ranges::any_of(search_.records(), is_written);
+    const bool is_saved = !after.empty() && Writes(node, event);
     move.may_lose &= move.gained.empty() && !is_saved;
     return move;
   }
@@ -141,22 +169,44 @@ class Search {
   SpanAnswers answers_;
   std::uint64_t acknowledged_ = 0;                                // event
   std::set<std::pair<std::uint64_t, Lane>> receipts_, restarts_;  // by event
+  std::set<std::uint64_t> exports_, queries_, returns_;           // events
   std::map<Lane, std::uint64_t> short_;
 };
 
-// The rules are those of lost_span.h. Of the other nodes, one that only passes the span on has lost nothing.
-std::optional<std::size_t> LosingMove(const std::vector<SpanMove>& moves, Lane answering, std::uint64_t event) {
-  std::optional<std::size_t> own, ignored, other;
+// The rules are those of lost_span.h.
+std::optional<std::size_t> LosingMove(const std::vector<SpanMove>& moves, Lane answering, std::uint64_t event,
+                                      bool was_ever_stored) {
+  std::optional<std::size_t> own, own_ignored, other, other_ignored, weak;
   for (std::size_t place = 0; place < moves.size() && moves[place].event <= event; ++place) {
     const SpanMove& move = moves[place];
     if (other && moves[*other].node == move.node &&
         std::ranges::find_first_of(move.gained, moves[*other].removed) != move.gained.end())
       other.reset();
     if (!move.may_lose) continue;
-    if (move.kind != Moved::kIgnored) (move.node == answering ? own : other) = place;
-    if (move.kind == Moved::kIgnored && move.node == answering && !ignored) ignored = place;
+    const bool is_own = move.node == answering;
+    if (move.kind == Moved::kDown && !move.was_stored) {
+      weak = place;
+    } else if (move.kind != Moved::kIgnored) {
+      (is_own ? own : other) = place;
+    } else if (move.is_of_query) {
+      if (is_own) weak = place;
+    } else if (std::optional<std::size_t>& first = is_own ? own_ignored : other_ignored; !first) {
+      first = place;
+    }
   }
-  return own ? own : ignored ? ignored : other;
+  if (was_ever_stored) other_ignored.reset();
+  for (const std::optional<std::size_t>& found : {own, own_ignored, other, other_ignored}) {
+    if (found) return found;
+  }
+  return weak;
+}
+
+// The event of the checkpoint that has replaced the node's last record with the span, before this move; 0: none.
+std::uint64_t CheckpointBefore(const SpanMove& move, const SpanWay& way) {
+  const auto last = std::find_if(way.records.rbegin(), way.records.rend(), [&](const sim::SpanSearch::Record& record) {
+    return record.node == move.node && record.durable != 0 && record.durable <= move.event;
+  });
+  return move.kind == Moved::kDown && last != way.records.rend() && last->replaced <= move.event ? last->replaced : 0;
 }
 
 SpanWay::Loss LossOf(const Search& search, const SpanWay& way, Lane answering, const std::vector<sim::Cause>& causes) {
@@ -165,8 +215,15 @@ SpanWay::Loss LossOf(const Search& search, const SpanWay& way, Lane answering, c
   const bool is_sent_by_step = causes.at(sent - 1).sent_by != 0;
   SpanWay::Loss loss{
       .node = answering, .event = is_sent_by_step ? sent : answered, .answering = answering, .answered = answered};
-  if (!search.Stores(answering, is_sent_by_step ? sent : 0)) loss.move = LosingMove(way.moves, answering, sent);
-  if (loss.move) std::tie(loss.node, loss.event) = std::tie(way.moves[*loss.move].node, way.moves[*loss.move].event);
+  if (!search.Stores(answering, is_sent_by_step ? sent : 0))
+    loss.move = LosingMove(way.moves, answering, sent, search.WasEverStored(sent));
+  if (loss.move) {
+    const SpanMove& move = way.moves[*loss.move];
+    const std::uint64_t checkpoint = CheckpointBefore(move, way);
+    loss.node = move.node;
+    loss.is_checkpoint = checkpoint != 0;
+    loss.event = loss.is_checkpoint ? checkpoint : move.event;
+  }
   loss.time = causes.at(loss.event - 1).time;
   return loss;
 }
@@ -184,7 +241,7 @@ std::optional<SpanWay> FindWay(const Experiment& experiment, std::uint64_t seed,
   if (std::vector<sim::SpanSearch::Period> vague = search->found().vague(); !vague.empty())
     report = search.emplace(span, members, std::move(vague)).Play(experiment, seed);
   if (!report.ok()) return std::nullopt;
-  SpanWay way{span, search->Moves(), search->found().records()};
+  SpanWay way{span, search->Moves(report->causes), search->found().records()};
   if (answering && search->ShortAnswerOf(core::Number(*answering)) != 0)
     way.loss = lost_span::LossOf(*search, way, core::Number(*answering), report->causes);
   return way;
@@ -200,6 +257,7 @@ std::optional<SpanWay> FindLoss(const Experiment& experiment, std::uint64_t seed
 std::string CauseWordsOf(const SpanWay& way, const sim::Timeline& timeline) {
   const SpanWay::Loss& loss = way.loss.value();
   if (!loss.move) return "answers without the span";
+  if (loss.is_checkpoint) return "omits the span from a checkpoint";
   const SpanMove& move = way.moves[*loss.move];
   if (move.kind == SpanMove::Kind::kDown) return "goes down with the span";
   if (move.kind == SpanMove::Kind::kRestart) return "restarts without the span";

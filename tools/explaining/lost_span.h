@@ -3,11 +3,15 @@
 // The run is repeated with a search for the span (sim/observers/span_search.h). The step is, in this order:
 //
 // 1. the one that answers, if that node still has the span;
-// 2. the last one in which that node lost it, or received it and kept it nowhere;
-// 3. the last one in which another node removed it from a field, or went down with it;
-// 4. the one that answers.
+// 2. the last one in which that node lost it from its store, or else the first in which it ignored it;
+// 3. the last one in which another node lost it from its store;
+// 4. the first one in which another node ignored it, if no node ever stored it;
+// 5. the last one in which a node went down with it in a buffer, or the answering one ignored it during a query;
+// 6. the one that answers.
 //
-// A move to another field or into a record is no removal. Nor is the end of a buffer for requests.
+// A store is a field that is no buffer for requests. A move to another field or into a record is no removal, and a step
+// that passes the span on does not ignore it. If a node goes down with a span that a checkpoint has omitted, the step
+// is that checkpoint.
 #pragma once
 
 #include <cstdint>
@@ -27,7 +31,7 @@ namespace tools::story {
 struct SpanMove {
   enum class Kind : std::uint8_t {
     kStep,     // of a handler
-    kIgnored,  // a message has brought the span to a node that lacks it, and no field has it afterwards
+    kIgnored,  // a message has brought the span to a node that does not store it, before or afterwards
     kDown,
     kRestart,  // no field has it, although a record does
   };
@@ -36,6 +40,9 @@ struct SpanMove {
   Kind kind{};
   std::vector<std::string> gained{}, removed{};
   bool may_lose = false;
+  std::vector<std::string> buffers{};  // that had the span before, if no store did
+  bool was_stored = false;             // before
+  bool is_of_query = false;            // a query for the span's trace has led to this step
 };
 
 // The way of one span through a backend's nodes.
@@ -50,6 +57,7 @@ struct SpanWay {
     Lane node = 0;                      // of that step
     std::uint64_t event = 0;
     core::Duration time{};
+    bool is_checkpoint = false;  // the step is not the move, but an earlier checkpoint of its node
     Lane answering = 0;
     std::uint64_t answered = 0;  // the event in which the reader gets the answer
   };

@@ -141,7 +141,7 @@ class ProtocolReader : LineReader {
   void ReadLog() {
     for (const sim::Entry& entry : timeline().events[event()].entries) {
       const Lane node = core::Number(entry.node);
-      if (entry.kind == Of::kLog) Add(Kind::kLog, {node}, "logs: " + Named(entry.content));
+      if (entry.kind == Of::kLog) Add(Kind::kLog, {node}, "logs: " + Named(entry.content)).log = Named(entry.content);
       if (entry.kind != Of::kFaultPoint) continue;
       Line& line = Add(Kind::kOther, {node}, core::Texts("takes the fault point \"", entry.type, "\""));
       line.detail = Detail::kFaultPoint;

@@ -133,11 +133,15 @@ class WayTeller {
     const std::string handler = HandlerIn(move.event);
     switch (move.kind) {
       case Moved::kDown:
-        return "goes down, and has not written the span to its disk";
+        return way_.loss && way_.loss->is_checkpoint && way_.loss->node == move.node
+                   ? "goes down, and its disk no longer has the span"
+                   : "goes down, and has not written the span to its disk";
       case Moved::kRestart:
         return "has the span in a record, and in no field after `Replay`";
       case Moved::kIgnored:
-        return "keeps the span in no field" + handler;
+        return move.buffers.empty()
+                   ? "keeps the span in no field" + handler
+                   : "does not store the span" + handler + ", and has it only in " + FieldsText(move.buffers);
       case Moved::kStep:
         break;
     }
@@ -163,9 +167,11 @@ class WayTeller {
         return other.node == record.node && other.written <= record.replaced &&
                (other.replaced == 0 || other.replaced > record.replaced);
       };
-      if (has_come(record.replaced) && std::ranges::none_of(way_.records, is_later))
-        Add(record.replaced, record.node, "replaces its record " + type + " by a checkpoint without the span").failed =
-            true;
+      if (!has_come(record.replaced) || std::ranges::any_of(way_.records, is_later)) continue;
+      Line& line =
+          Add(record.replaced, record.node, "replaces its record " + type + " by a checkpoint without the span");
+      line.failed = true;
+      line.proves = line.is_heard = IsStep(record.replaced) && way_.loss->is_checkpoint;
     }
   }
 

@@ -282,7 +282,8 @@ class Counter {
 }  // namespace
 
 std::string WhyBeyondPromise(const sim::Report& report) {
-  return "at " + Rounded(report.beyond_promise.value()) + ", more nodes had crashed than traces.readers.crashes allows";
+  return "at " + Rounded(report.beyond_promise.value()) +
+         ", more nodes had crashed than the promise allows (traces.readers.crashes)";
 }
 
 bool LostItsCore(const sim::Report& report, const std::string& monitor) {

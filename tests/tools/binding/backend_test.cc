@@ -46,7 +46,9 @@ enum class Defect : std::uint8_t {
   kLosesBySize,
   kLosesByAge,
   kClears,
-  kSkipsWhenBusy
+  kSkipsWhenBusy,
+  kIgnoresChildren,
+  kEmptyCheckpoint
 };
 
 struct Pass {
@@ -55,6 +57,10 @@ struct Pass {
 };
 struct Saved {
   backend::Spans spans;
+};
+struct Snapshot {
+  static constexpr bool kCheckpoint = true;
+  bool is_empty = true;
 };
 struct Pull {
   backend::TraceId trace;
@@ -76,17 +82,23 @@ struct Node {
     }
   };
   using Message = std::variant<Pass, Saved, Pull>;
-  using Record = std::variant<Saved>;
+  using Record = std::variant<Saved, Snapshot>;
 
   core::Map<backend::TraceId, backend::Spans> traces;
+  core::Map<backend::ExportId, backend::Spans> buffered;
 
   void Replay(const Saved& record) {
     for (const backend::Span& span : record.spans) traces[span.trace].push_back(span);
   }
+  void Replay(const Snapshot& /*record*/) { traces.clear(); }
   void On(const backend::Export& m, auto& env) {
     env.Sometimes(!m.spans.empty(), "an export has spans"_name);
     env.Sometimes(m.spans.empty(), "an export is empty"_name);
     env.Log("takes ", m.spans);
+    if (env.config().defect == Defect::kIgnoresChildren) {
+      buffered[m.id] = m.spans;
+      return env.Send(env.self(), Pass{m.id, m.spans});
+    }
     if (env.config().defect != Defect::kRepairsOnRead) return On(env.self(), Pass{m.id, Kept(m.spans, env)}, env);
     On(env.self(), Saved{m.spans}, env);
     TellOthers(Saved{m.spans}, env);
@@ -97,7 +109,11 @@ struct Node {
     const bool is_busy = env.FaultPoint("node is busy"_name);
     if (is_busy && defect != Defect::kSkipsWhenBusy) return env.Refuse(m.id);
     if (defect == Defect::kClears && !m.spans.empty()) traces[m.spans[0].trace].clear();
-    if (!is_busy) On(env.self(), Saved{m.spans}, env);
+    Saved saved{m.spans};
+    if (defect == Defect::kIgnoresChildren)
+      core::EraseIf(saved.spans, [](const backend::Span& span) { return IsValid(span.parent); });
+    if (defect == Defect::kEmptyCheckpoint) env.Write(Snapshot{});
+    if (!is_busy) On(env.self(), saved, env);
     const core::NodeId next{(core::Number(env.self()) + 1) % env.config().nodes};
     next == m.id.node || defect == Defect::kOneCopy ? env.Acknowledge(m.id) : env.Send(next, m);
   }
@@ -184,7 +200,7 @@ Told Tell(const std::string& defect, const Sets& sets) {
   Told result;
   result.cause = told.losing_step;
   for (const story::Line* line : told.story->Choose(told.story->most_explained)) {
-    result.story += told.story->Sentence(*line) + "\n";
+    result.story += told.story->Shortened(*line) + "\n";
     if (line->event == told.event_to_debug && line->proves) result.line_to_debug = told.story->Sentence(*line);
   }
   return result;
@@ -283,6 +299,15 @@ TEST_F(Backend, TheStoryNamesTheStepThatRemovesTheSpan) {
   EXPECT_THAT(told.cause, AllOf(HasSubstr("hears from "), HasSubstr("removes from traces")));
   EXPECT_THAT(told.story, AllOf(HasSubstr("logs: takes [this span"), HasSubstr("to its disk in `Saved`"),
                                 Not(HasSubstr("SpanId{")), Not(HasSubstr("answers a query with the span"))));
+}
+
+TEST_F(Backend, TheStoryNamesTheStepThatIgnoresABufferedSpan) {
+  EXPECT_THAT(Tell("ignores_children", {"faults=", "cluster.nodes=1"}).line_to_debug,
+              HasSubstr("does not store the span when it handles `Pass`, and has it only in `buffered`"));
+}
+
+TEST_F(Backend, TheStoryNamesTheCheckpointThatOmitsTheSpan) {
+  EXPECT_THAT(Tell("empty_checkpoint", {}).line_to_debug, HasSubstr("by a checkpoint without the span"));
 }
 
 TEST_F(Backend, TheStoryShowsTheMessageThatWasCut) {

@@ -94,6 +94,13 @@ TEST(Readers, ATableHasTheTrueCountOfLostSpansOrABound) {
       AllOf(testing::ContainsRegex("spans lost +0 +[0-9]+ or more"), HasSubstr("spans of unknown fate")));
 }
 
+TEST(Readers, ATableSaysThatLostSpansAreNotStoredAndWhyARunIsUntested) {
+  const std::string crash = std::string(kAllCrash).substr(4) + kOwnPromise;
+  const std::string table = harness::Faultline("sweep " + crash + "--verbose --vary cluster.config.flush=1m,2m").out;
+  EXPECT_THAT(table, AllOf(HasSubstr("more nodes crashed than the promise allows"), Not(HasSubstr("had no effect")),
+                           Not(testing::ContainsRegex("spans not stored +0"))));
+}
+
 TEST(Readers, ARunBeyondThePromiseNamesTheRulesThatStoppedJudging) {
   const std::string run = std::string(kAllCrash) + kOwnPromise;
   EXPECT_THAT(Said(2, run),
