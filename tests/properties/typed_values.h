@@ -79,6 +79,8 @@ inline constexpr auto kTypedValues = std::to_array<TypedValues>({
     {"Readers.promise", 15, "in the end|at once|1s", "timely-answers"},
     {"Readers.horizon", 15, "1s|30s"},
     {"Readers.crashes", 10, "0|1|any"},
+    {"Readers.unread", 15, "0%|50%|100%"},
+    {"Readers.audited_traces", 10, "0|1|30"},
     {"Readers.lost_nodes", 10, "0|1|2", "queries-served"},
     {"Generated.every", 70, "30ms|200ms..400ms|200ms|10s"},
     {"Generated.depth Generated.fan_out", 40, "0|1|2"},

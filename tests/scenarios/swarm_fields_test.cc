@@ -54,6 +54,7 @@ constexpr auto kUndrawn = std::to_array<Undrawn>({
     {"Kernel.disk_size_mib Kernel.mapped_files Kernel.addresses Kernel.date",
      "They are needs of the user's program, such as room for its files, or a date within its certificate's validity."},
     {"Readers.promise Readers.horizon Readers.crashes Readers.lost_nodes", "They state the backend's promise."},
+    {"Readers.audited_traces", "It is the user's budget, and would only leave spans unjudged."},
     {"Traces.source Traces.speed", "A recording is the user's input. The swarm generates its spans."},
 
     // A correct system fails with these.
@@ -75,7 +76,7 @@ constexpr auto kUndrawn = std::to_array<Undrawn>({
     {"Run.keep_quorum", "It only withholds faults, as the seeds with few faults do."},
     {"Kernel.listing", "By default, the seed draws the order of each folder."},
     {"clock_step.direction", "By default, the seed draws the direction of each jump."},
-    {"rolling_restart", "The swarm draws its shutdowns one by one."},
+    {"rolling_restart.down rolling_restart.deadline rolling_restart.mail", "The drawn shutdowns vary these."},
     {"transfer_leadership", "Clients give the same order, by the drawn `workload.transfers`."},
 });
 
@@ -192,7 +193,7 @@ TEST(SwarmFields, EachIsDrawnOrListedWithItsReason) {
   drawn.merge(DrawnBy("swarm", "raft", 8000));
   drawn.merge(DrawnBy("tier_swarm", "raft", 2000));
   drawn.merge(DrawnBy("swarm", "swim", 100));
-  drawn.merge(DrawnBy("swarm", "ring", 10));
+  drawn.merge(DrawnBy("swarm", "ring", 100));
   Names listed;
   for (const Undrawn& row : kUndrawn) {
     EXPECT_FALSE(row.reason.empty()) << row.names;

@@ -48,10 +48,11 @@ TEST(MachineFaults, APowerFailureAfterAKillStillLosesThePageCache) {
 }
 
 TEST(MachineFaults, EachKindHasAnEffectOrIsRefused) {
-  const std::set<std::string> refused{
-      "add_member",          "bit_rot",           "clock_bound_violated", "export_refusal", "header_damage",
-      "latent_sector_error", "misdirected_write", "phantom_write",        "remove_member",  "transfer_leadership"};
-  std::map<std::string, std::string> params{{"partition", Param("outsiders", "true")}};
+  const std::set<std::string> refused{"add_member",    "bit_rot",       "clock_bound_violated", "export_refusal",
+                                      "fault_point",   "header_damage", "latent_sector_error",  "misdirected_write",
+                                      "phantom_write", "remove_member", "transfer_leadership"};
+  std::map<std::string, std::string> params{{"partition", Param("outsiders", "true")},
+                                            {"fault_point", Param("name", "rare")}};
   for (const char* kind : {"connection_reset", "hazard", "packet_corruption"}) params[kind] = Param("chance", "20%");
   for (const sim::FaultKind* kind : sim::FaultKinds()) {
     const std::string name(kind->name);
