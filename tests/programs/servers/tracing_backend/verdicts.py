@@ -11,6 +11,7 @@ PROGRAM = str(Path(sys.argv.pop(1)).resolve())
 HERE = Path(__file__).resolve().parent
 APIS = ("tempo", "tempo-v2", "jaeger", "jaeger-v3")
 IN_THE_END = "traces.readers.promise=in the end"
+EVERY_TRACE = ("traces.readers.traces=100", "traces.readers.unread=0%")
 
 
 def fault(kind, target, *parameters, place=0, at="1s", lasts="2s"):
@@ -120,7 +121,7 @@ class Backend(unittest.TestCase):
     def test_the_store_keeps_its_data_through_its_outages(self):
         for outage in (("crash",), ("partition",), ("pause",), ("export_refusal",), ("packet_delay", "by=3s")):
             with self.subTest(outage=outage):
-                output = self.play(0, "correct", *fault(outage[0], "s3", *outage[1:], lasts="2500ms"))
+                output = self.play(0, "correct", *EVERY_TRACE, *fault(outage[0], "s3", *outage[1:], lasts="2500ms"))
                 self.assertRegex(output, r"answered, [1-9]\d* failed")
 
     def test_a_final_refusal_during_a_fault_loses_only_unacknowledged_spans(self):
