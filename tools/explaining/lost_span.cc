@@ -71,10 +71,11 @@ class Search {
       const bool is_idle = holding == nullptr && !move.was_stored && !Writes(move.node, move.event);
       if (is_idle && before.empty() && restarts_.contains(step) && HasRecord(move.node, move.event))
         move.kind = Moved::kRestart;
-      const bool is_retry = !before.empty() && exports_.contains(move.event);
-      if (is_idle && receipts_.contains(step) && !passing.contains(move.event) && !is_retry) {
-        move.kind = Moved::kIgnored;
-        move.is_of_query = IsOfQuery(move.event, causes);
+      if (is_idle && receipts_.contains(step)) {
+        const bool is_of_query = IsOfQuery(move.event, causes), passes = passing.contains(move.event);
+        const bool is_usual = exports_.contains(move.event) ? passes || !before.empty() : passes && is_of_query;
+        if (!is_usual) move.kind = Moved::kIgnored;
+        move.is_doubtful = passes || is_of_query;
       }
       move.may_lose |= move.kind == Moved::kRestart || move.kind == Moved::kIgnored;
       if (move.may_lose || !move.gained.empty() || !move.removed.empty()) moves.push_back(std::move(move));
@@ -188,7 +189,7 @@ std::optional<std::size_t> LosingMove(const std::vector<SpanMove>& moves, Lane a
       weak = place;
     } else if (move.kind != Moved::kIgnored) {
       (is_own ? own : other) = place;
-    } else if (move.is_of_query) {
+    } else if (move.is_doubtful) {
       if (is_own) weak = place;
     } else if (std::optional<std::size_t>& first = is_own ? own_ignored : other_ignored; !first) {
       first = place;

@@ -6,12 +6,12 @@
 // 2. the last one in which that node lost it from its store, or else the first in which it ignored it;
 // 3. the last one in which another node lost it from its store;
 // 4. the first one in which another node ignored it, if no node ever stored it;
-// 5. the last one in which a node went down with it in a buffer, or the answering one ignored it during a query;
+// 5. the last one in which a node went down with it in a buffer, or the answering one may have ignored it;
 // 6. the one that answers.
 //
-// A store is a field that is no buffer for requests. A move to another field or into a record is no removal, and a step
-// that passes the span on does not ignore it. If a node goes down with a span that a checkpoint has omitted, the step
-// is that checkpoint.
+// A store is a field that is no buffer for requests. A move to another field or into a record is no removal, and a node
+// may pass on an export or an answer without storing it. If a node goes down with a span that a checkpoint has omitted,
+// the step is that checkpoint.
 #pragma once
 
 #include <cstdint>
@@ -42,7 +42,7 @@ struct SpanMove {
   bool may_lose = false;
   std::vector<std::string> buffers{};  // that had the span before, if no store did
   bool was_stored = false;             // before
-  bool is_of_query = false;            // a query for the span's trace has led to this step
+  bool is_doubtful = false;            // kIgnored: the step passes the span on, or a query has led to it
 };
 
 // The way of one span through a backend's nodes.
