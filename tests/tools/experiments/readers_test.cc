@@ -91,7 +91,7 @@ TEST(Readers, ATableHasTheTrueCountOfLostSpansOrABound) {
             lost("--set traces.readers.traces=100000 --set cluster.config.flush=1m"));
   EXPECT_THAT(
       harness::Faultline("compare " + crash + "--protocols raft,ring --set traces.readers.audited_traces=500").out,
-      AllOf(testing::ContainsRegex("spans lost +0 +[0-9]+ or more"), HasSubstr("spans of unknown fate")));
+      AllOf(testing::ContainsRegex("spans lost +0 . +[0-9]+ or more"), HasSubstr("spans of unknown fate")));
 }
 
 TEST(Readers, ATableSaysThatLostSpansAreNotStoredAndWhyARunIsUntested) {
