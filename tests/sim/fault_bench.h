@@ -189,6 +189,10 @@ inline std::vector<std::string> Behaviour(FaultBench bench) {
     ((what += " " + std::to_string(values)), ...);
     lines.push_back(std::move(what));
   };
+  const core::Probe point{core::Probe::Kind::kFaultPoint, "leader steps down"};
+  for (std::uint32_t asked = 0; asked < 20 * FaultBench::kNodes; ++asked)
+    line("fault point",
+         physics.fault_points.Takes(point, asked % FaultBench::kNodes, bench.chooser, physics.effects) ? 1 : 0);
   const std::uint32_t endpoints = physics.network.endpoints();
   for (std::uint32_t link = 0; link < endpoints * endpoints; ++link) {
     const std::uint32_t from = link / endpoints, to = link % endpoints;

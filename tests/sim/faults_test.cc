@@ -122,6 +122,7 @@ std::vector<std::pair<std::string_view, Parameters>> Fierce() {
                                                               {"clog", {{"mode", "slow"}}},
                                                               {"clog", {{"scope", "link"}, {"mode", "drop"}}},
                                                               {"connection_reset", {{"chance", "100%"}}},
+                                                              {"fault_point", {{"name", "leader steps down"}}},
                                                               {"hazard", {{"chance", "100%"}}},
                                                               {"leap_second", {{"mode", "smear"}}},
                                                               {"partition", {{"shape", "majorities_ring"}}},
@@ -133,7 +134,8 @@ std::vector<std::pair<std::string_view, Parameters>> Fierce() {
                                                               {"vm_pause", {{"asleep", "100%"}}}};
   for (const FaultKind* kind : FaultKinds()) {
     if (kind->traits.is_chain) continue;  // handovers_test.cc
-    if (kind->name != "hazard" && !kind->order && !kind->traits.needs_programs) fierce.push_back({kind->name, {}});
+    if (kind->name != "hazard" && kind->name != "fault_point" && !kind->order && !kind->traits.needs_programs)
+      fierce.push_back({kind->name, {}});
   }
   return fierce;
 }

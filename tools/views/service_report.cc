@@ -219,8 +219,9 @@ std::string MissingText(const Summary& summary, const std::vector<Reading>& read
       stages.push_back(Grouped(reading.value) + " not " + std::string(reading.figure->label.substr(kPrefix.size())));
   }
   if (stages.empty()) return "";
-  return (summary.levels.has_pending_spans ? "spans when the run ended: " : "spans that never arrived: ") +
-         absl::StrJoin(stages, ", ");
+  const bool may_have_arrived =
+      summary.levels.has_pending_spans || summary.spans.losses.contains({"cluster", "not_returned"});
+  return (may_have_arrived ? "spans when the run ended: " : "spans that never arrived: ") + absl::StrJoin(stages, ", ");
 }
 
 // The advice is for delays that a user of traces would notice.

@@ -187,7 +187,7 @@ TEST_F(BadNetwork, ASpanThatArrivesIsNotLostWhateverItsSenderBelieves) {
   for (const std::string direction : {"out", "in"}) {
     const std::string json = Json(0, "late-answers", "--set 'faults[0].params.direction=" + direction + "'");
     EXPECT_THAT(NumbersOf(json, "gave_up"), ElementsAre(Gt(0))) << direction;
-    EXPECT_THAT(json, HasSubstr(R"("lost":[],"acknowledged_lost":"0")")) << direction;
+    EXPECT_THAT(json, HasSubstr(R"("lost":[],"unknown":"0","acknowledged_lost":"0")")) << direction;
   }
   EXPECT_THAT(Said(1, "late-answers", "--set 'faults[0].params.direction=in' --set 'faults[0].params.by=1h'"),
               AllOf(HasSubstr("the scenario allows no loss"), HasSubstr("lost at application: gave_up")));

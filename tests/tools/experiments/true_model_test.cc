@@ -146,7 +146,7 @@ TEST_F(TrueModel, ASeedFileKeepsTheEditionOfItsModel) {
   Exits(0, "run " + silent_backend_ + " --save new.seed");
   EXPECT_THAT(Exits(0, "replay new.seed"), HasSubstr("REPRODUCED"));
   EXPECT_THAT(Exits(0, "replay " + Field("silent-backend-0.4.0.seed")), HasSubstr("REPRODUCED"));
-  Write("later.seed", absl::StrReplaceAll(Read("new.seed"), {{"model: 2", "model: 3"}}));
+  Write("later.seed", absl::StrReplaceAll(Read("new.seed"), {{"model: 3", "model: 4"}}));
   EXPECT_THAT(Exits(3, "replay later.seed"), HasSubstr("newer than this program"));
 }
 
