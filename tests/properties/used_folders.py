@@ -158,7 +158,7 @@ class LatestCampaign(Folder):
             self.assertEqual(self.exits(0, line).count("as expected"), 2)
 
     def test_a_released_corpus_stays_whole_beside_a_new_campaign(self) -> None:
-        shutil.copytree(TESTS / "released/f09f4312/corpus", self.folder / "found", symlinks=True)
+        shutil.copytree(TESTS / "stored/f09f4312/corpus", self.folder / "found", symlinks=True)
         self.exits(0, "fuzz --protocol raft --runs 1")
         self.exits(1, "merge found", "10 runs  9 as expected  1 violated", "of different builds")
 
