@@ -88,7 +88,10 @@ struct Node {
   core::Map<backend::ExportId, backend::Spans> buffered;
 
   void Replay(const Saved& record) {
-    for (const backend::Span& span : record.spans) traces[span.trace].push_back(span);
+    for (const backend::Span& span : record.spans) {
+      backend::Spans& kept = traces[span.trace];
+      if (std::ranges::count(kept, span.content, &backend::Span::content) == 0) kept.push_back(span);
+    }
   }
   void Replay(const Snapshot& /*record*/) { traces.clear(); }
   void On(const backend::Export& m, auto& env) {
