@@ -74,7 +74,11 @@ struct Shard {
     return found == values.end() ? 0 : found->second;
   }
   bool IsLocked(const core::List<Change>& changes) const {
+    const auto writes = [](const core::List<Change>& all) {
+      return std::ranges::any_of(all, [](const Change& one) { return one.amount != 0; });
+    };
     for (const auto& [id, held] : prepared) {
+      if (!writes(changes) && !writes(held)) continue;  // two audits would compare every key with every key
       for (const Change& change : changes) {
         if (std::ranges::any_of(held, [&](const Change& other) { return Conflict(change, other); })) return true;
       }
