@@ -2,7 +2,7 @@
 #
 #   cpp, cmake, python, textproto
 #                a whole file, which the comment in its first line names; without that comment, an excerpt that is no step
-#   diff         "--- FILE", then a line that occurs once in the file after "-", and its replacement after "+"
+#   diff         "--- FILE", then a line that occurs once in the file after "-", and its new lines after "+"
 #   console      commands after "$ ", which must exit with 0, and their output; a backslash continues a command
 #
 # In the output, a line "…" stands for any number of lines. Within a line, "…" stands for any text.
@@ -10,6 +10,8 @@
 
 /^```/ {
   if (command != "") play()
+  if (added != "") replace(substr(added, 2))
+  added = ""
   if (file != "") close(file)
   file = ""
   block = block == "" ? $0 : ""
@@ -23,7 +25,7 @@ block ~ /^```(cpp|cmake|python|textproto)$/ {
 }
 block == "```diff" && /^--- / { file = $2; next }
 block == "```diff" && /^-/ { old = substr($0, 2); next }
-block == "```diff" && /^\+/ { replace(substr($0, 2)); next }
+block == "```diff" && /^\+/ { added = added "\n" substr($0, 2); next }
 block == "```console" && /^\$ / {
   if (command != "") play()
   command = substr($0, 3)
