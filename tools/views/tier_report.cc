@@ -97,6 +97,9 @@ void AddSweptVerdicts(const std::vector<SweepColumn>& columns, Table& table) {
   }
 }
 
+// In JSON, `unknown` counts the traces with that verdict of an assembler.
+std::string_view KeyOfTraces(std::string_view count) { return count == "unknown" ? "unaudited" : count; }
+
 }  // namespace
 
 std::vector<std::pair<std::string, std::string>> DescribeTiers(const sim::TierCounts& counts) {
@@ -139,7 +142,7 @@ void WriteTiers(const sim::TierCounts& counts, FieldWriter& out) {
   out.EndArray();
   out.Key("traces");
   out.BeginObject();
-  for (const auto& [name, field] : kTraceCountFields) out.Whole(name, counts.traces.*field);
+  for (const auto& [name, field] : kTraceCountFields) out.Whole(KeyOfTraces(name), counts.traces.*field);
   out.Whole("decided", counts.decisions);
   out.Time("mean_decision_ns", counts.mean_decision);
   out.Time("longest_decision_ns", counts.longest_decision);
@@ -157,7 +160,8 @@ std::string TraceFatesText(const sim::TraceCounts& counts) { return TraceCountsT
 void WriteTraceFates(const sim::TraceCounts& counts, FieldWriter& out) {
   out.Key("traces");
   out.BeginObject();
-  for (const auto& [name, field] : std::span(kTraceCountFields).first(kTraceFates)) out.Whole(name, counts.*field);
+  for (const auto& [name, field] : std::span(kTraceCountFields).first(kTraceFates))
+    out.Whole(KeyOfTraces(name), counts.*field);
   out.EndObject();
 }
 
