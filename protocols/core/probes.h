@@ -82,7 +82,8 @@ inline const bool kIncludesProbes = ProbesOf<Outer>().Include(ProbesOf<Inner>())
 }  // namespace internal
 }  // namespace core
 
+// Not consteval: within a template, clang 14 would emit a call to it, and no definition.
 template <core::NameText kText>
-consteval core::ProbeName<kText> operator""_name() {
+constexpr core::ProbeName<kText> operator""_name() {
   return {};
 }
