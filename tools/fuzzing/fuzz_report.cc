@@ -300,7 +300,7 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose, const RepeatCommand& repeat) {
   std::string text = "fuzz          " + Count(results.runs, "run") + "  " + Grouped(results.as_expected) +
                      " as expected  " + Grouped(results.violated) + " violated  " + Grouped(results.inconclusive) +
-                     " inconclusive  " + (results.spans.lost > 0 ? BriefLossText(results.spans) + "  " : "") +
+                     " inconclusive  " + (results.spans.may_have_lost() ? BriefLossText(results.spans) + "  " : "") +
                      Grouped(results.events) + " events\n";
   if (results.missed > 0)
     text += "  " + style.Bad("missed") + "      " + Grouped(results.missed) +

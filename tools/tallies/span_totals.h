@@ -22,6 +22,7 @@ struct SpanTotals {
   std::uint64_t ended_at_first_loss = 0;  // runs
   std::uint64_t unknown = 0;              // spans
 
+  [[nodiscard]] bool may_have_lost() const { return lost + unknown > 0; }
   // More spans may be lost than were counted.
   [[nodiscard]] bool is_lower_bound() const { return ended_at_first_loss + unknown > 0; }
 

@@ -143,7 +143,7 @@ Clauses ExplanationOf(const scenarios::LoadedSeed& seed, const Replayed& replaye
        difference,
        {replay_text::RemarkOnSupport(seed, report), replay_text::RemarkOnPlatform(seed, replayed)},
        replay_text::UnusedReplacements(seed, report),
-       {report.spans && report.spans->lost > 0 ? BriefLossText(SpanTotals::Of(*report.spans)) : ""}});
+       {BriefLossText(report)}});
 }
 
 // Commit e9ab0c9 wrote its version without the commit.

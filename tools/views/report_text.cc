@@ -72,7 +72,7 @@ std::string VerdictWords(const sim::Plan& plan, const sim::Report& report) {
   if (const std::string& why = of_run != nullptr ? of_run->text : report.cut_short; !why.empty())
     words += ": " + scenarios::Printable(why);
   if (!report.excused.empty()) words += ", excused: " + report.excused;
-  if (report.spans && report.spans->lost > 0) words += "; " + BriefLossText(SpanTotals::Of(*report.spans));
+  if (const std::string losses = BriefLossText(report); !losses.empty()) words += "; " + losses;
   return words;
 }
 
@@ -89,8 +89,8 @@ std::string MonitorLine(const sim::Report& report, const sim::MonitorReport& mon
   if (monitor.judged == 0 && !says_why) return line + "\n";
   const sim::Shortfall* shortfall = ShortfallOf(report, monitor.name);
   if (says_why) line += "  " + scenarios::Printable(shortfall != nullptr ? shortfall->text : monitor.explanation);
-  if (monitor.name == kOfCompleteness && report.spans && report.spans->lost > 0)
-    line += (says_why ? "; " : "  ") + style.Doubtful(BriefLossText(SpanTotals::Of(*report.spans)));
+  if (const std::string losses = BriefLossText(report); monitor.name == kOfCompleteness && !losses.empty())
+    line += (says_why ? "; " : "  ") + style.Doubtful(losses);
   return line + "\n";
 }
 
@@ -292,7 +292,8 @@ std::string MonitorTotalLine(const std::string& name, const Summary& summary, co
                      Padded(LeastText(total.least_judged), 2 * kNumberWidth + 1) + verdicts;
   if (total.never_had_occasion()) return line + ": " + scenarios::Printable(total.why_no_occasion) + "\n";
   if (total.judged == 0) return line + style.Doubtful("  never checked") + "\n";
-  if (name == kOfCompleteness && summary.spans.lost > 0) line += "  " + style.Doubtful(BriefLossText(summary.spans));
+  if (name == kOfCompleteness && summary.spans.may_have_lost())
+    line += "  " + style.Doubtful(BriefLossText(summary.spans));
   return line + "\n";
 }
 
@@ -341,7 +342,8 @@ std::string SummaryLine(const sim::Plan& plan, const Summary& summary) {
          " inconclusive  " + (summary.excused > 0 ? Grouped(summary.excused) + " excused  " : "") +
          (untested > 0 ? Grouped(untested) + " untested  " : "") +
          (lossless > 0 ? Grouped(lossless) + " stalled under loss  " : "") +
-         (summary.spans.lost > 0 ? BriefLossText(summary.spans) + "  " : "") + Count(summary.events, "event") + "\n";
+         (summary.spans.may_have_lost() ? BriefLossText(summary.spans) + "  " : "") + Count(summary.events, "event") +
+         "\n";
 }
 
 // The outcomes of the requests, spans or transactions.

@@ -56,11 +56,17 @@ std::string StampsLimitText(const SpanTotals& totals, const sim::Plan* plan) {
 }  // namespace
 
 std::string BriefLossText(const SpanTotals& totals) {
+  if (totals.lost == 0) return Count(totals.unknown, "acknowledged span") + " unknown";
   const std::string traces = Count(totals.incomplete_traces, "trace") + " incomplete";
   if (totals.accounted_lost != totals.lost) return absl::StrCat(Count(totals.lost, "span"), " lost, ", traces);
   const std::uint64_t others = totals.lost - totals.acknowledged_lost;
   return absl::StrCat(AcknowledgedText(totals), " lost", others > 0 ? ", " + Grouped(others) + " unacknowledged" : "",
                       "; ", traces);
+}
+
+std::string BriefLossText(const sim::Report& report) {
+  const SpanTotals totals = report.spans ? SpanTotals::Of(*report.spans) : SpanTotals{};
+  return totals.may_have_lost() ? BriefLossText(totals) : "";
 }
 
 std::string LossLines(const sim::SpanLosses& losses) {

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "sim/plan.h"
+#include "sim/report.h"
 #include "tools/tallies/span_totals.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/junit.h"
@@ -14,8 +15,10 @@ namespace tools {
 // The invariant whose row and JUnit case tell the losses.
 inline constexpr std::string_view kOfCompleteness = "trace-completeness";
 
-// "658 spans lost, 214 traces incomplete"
+// "658 spans lost, 214 traces incomplete", for totals that `may_have_lost`.
 std::string BriefLossText(const SpanTotals& totals);
+// Empty if the run has no lost or unknown span.
+std::string BriefLossText(const sim::Report& report);
 // The rows `lost` and `timestamps`. Each names the scenario's limit, or else the setting that would be one. `plan` is
 // null if the runs are of several scenarios.
 std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan);

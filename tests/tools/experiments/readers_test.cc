@@ -77,6 +77,14 @@ TEST(Readers, ALimitOnLossesCountsAllSpans) {
   Said(0, run + "--set expect.max_dropped=0% --set cluster.config.ack=disk --set traces.readers.crashes=any");
 }
 
+TEST(Readers, TheHeadlineCountsTheSpansThatNoAuditHasRead) {
+  const std::string run = "run ring_incidents --set expect= --set traces.readers.traces=1 ";
+  const std::string budget = "--set traces.readers.audited_traces=3 ";
+  EXPECT_THAT(Said(0, run + budget + "--seed 1"), testing::ContainsRegex("holds; [0-9,]+ acknowledged spans unknown"));
+  EXPECT_THAT(Said(0, run + budget + "--seeds 1..2"), testing::ContainsRegex("inconclusive +[0-9,]+ [a-z ]+ unknown"));
+  EXPECT_THAT(Said(0, run + "--seed 1"), Not(HasSubstr("spans unknown")));
+}
+
 // The ring with its own promise.
 constexpr const char* kOwnPromise =
     "--set traces.readers.promise= --set traces.readers.crashes= --set expect= --seed 1 ";
