@@ -66,7 +66,7 @@ std::string BriefLossText(const SpanTotals& totals) {
 
 std::string BriefLossText(const sim::Report& report) {
   const SpanTotals totals = report.spans ? SpanTotals::Of(*report.spans) : SpanTotals{};
-  return totals.may_have_lost() ? BriefLossText(totals) : "";
+  return totals.lost > 0 || (totals.unknown > 0 && !report.violation) ? BriefLossText(totals) : "";
 }
 
 std::string LossLines(const sim::SpanLosses& losses) {

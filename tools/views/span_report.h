@@ -17,7 +17,7 @@ inline constexpr std::string_view kOfCompleteness = "trace-completeness";
 
 // "658 spans lost, 214 traces incomplete", for totals that `may_have_lost`.
 std::string BriefLossText(const SpanTotals& totals);
-// Empty if the run has no lost or unknown span.
+// Empty if the run has no lost or unknown span. A violation may end a run before its audit, and needs no such caveat.
 std::string BriefLossText(const sim::Report& report);
 // The rows `lost` and `timestamps`. Each names the scenario's limit, or else the setting that would be one. `plan` is
 // null if the runs are of several scenarios.
