@@ -114,22 +114,30 @@ std::set<std::string> StemsOf(std::string_view text) {
   return stems;
 }
 
-// Each guess meets the same several hundred names and descriptions, and a file can have many wrong guesses.
+// Each guess meets the same several hundred names and descriptions, and a file can have many wrong guesses. So stems
+// have numbers, and a text has those of its stems.
 class StemCache {
  public:
+  struct Stems {
+    std::vector<std::size_t> numbers;
+  };
+
+  std::size_t NumberOf(const std::string& stem) { return numbers_.try_emplace(stem, numbers_.size()).first->second; }
   // The result is valid until the next call of Trim.
-  const std::set<std::string>& Of(const std::string& text) {
+  const Stems& Of(const std::string& text) {
     const auto [place, is_new] = stems_.try_emplace(text);
-    if (is_new) place->second = StemsOf(text);
+    if (!is_new) return place->second;
+    for (const std::string& stem : StemsOf(text)) place->second.numbers.push_back(NumberOf(stem));
     return place->second;
   }
   void Trim() {
     constexpr std::size_t kMostTexts = 10000;
-    if (stems_.size() > kMostTexts) stems_.clear();
+    if (stems_.size() > kMostTexts || numbers_.size() > kMostTexts) *this = {};
   }
 
  private:
-  std::unordered_map<std::string, std::set<std::string>> stems_;
+  std::unordered_map<std::string, std::size_t> numbers_;
+  std::unordered_map<std::string, Stems> stems_;
 };
 
 const std::set<std::string>& SynonymsOf(const std::string& stem) {
@@ -144,7 +152,16 @@ const std::set<std::string>& SynonymsOf(const std::string& stem) {
   return by_stem.at(by_stem.contains(stem) ? stem : "");
 }
 
-using Guess = std::map<std::string, std::set<std::string>>;  // its stems, with their synonyms
+struct GuessedWord {
+  std::size_t stem = 0;
+  StemCache::Stems synonyms;
+  bool is_long = false, is_qualifier = false;
+};
+using Guess = std::vector<GuessedWord>;
+
+bool Has(const StemCache::Stems& stems, std::size_t stem) {
+  return std::ranges::find(stems.numbers, stem) != stems.numbers.end();
+}
 
 // The points of a word of the guess, by where it occurs.
 constexpr int kInName = 100, kSynonymInName = 70, kInContext = 60, kSynonymInContext = 45, kInDescription = 40,
@@ -160,39 +177,40 @@ bool IsQualifier(const std::string& stem) {
   return qualifiers.contains(stem);
 }
 
-int PointsOf(const Guess& guess, const Described& candidate, StemCache& stems) {
-  const std::set<std::string>& name = stems.Of(candidate.name);
-  const std::set<std::string>& context = stems.Of(candidate.context);
-  const std::set<std::string>& description = stems.Of(candidate.description);
-  std::set<std::string> matched;
+[[gnu::flatten]] int PointsOf(const Guess& guess, const Described& candidate, StemCache& stems) {
+  const StemCache::Stems& name = stems.Of(candidate.name);
+  const StemCache::Stems& context = stems.Of(candidate.context);
+  const StemCache::Stems& description = stems.Of(candidate.description);
   int points = 0, counted = 0;
-  bool is_described = false, is_named = false, lacks_word = false, is_vague = false;
-  for (const auto& word : guess) {
-    const auto is_synonym = [&word](const std::string& other) { return word.second.contains(other); };
-    const auto in = [&](const std::set<std::string>& words, int itself, int synonym) {
-      const auto is_among_them = [&words](const std::string& other) { return words.contains(other); };
-      return is_among_them(word.first) ? itself : std::ranges::any_of(word.second, is_among_them) ? synonym : 0;
+  bool is_described = false, is_named = false, lacks_word = false, is_vague = false, is_in_name = false;
+  for (const GuessedWord& word : guess) {
+    const auto in = [&](const StemCache::Stems& words, int itself, int synonym) {
+      const auto is_among_them = [&words](std::size_t other) { return Has(words, other); };
+      return is_among_them(word.stem)                                    ? itself
+             : std::ranges::any_of(word.synonyms.numbers, is_among_them) ? synonym
+                                                                         : 0;
     };
-    for (const std::string& part : name) {
-      if (part == word.first || is_synonym(part)) matched.insert(part);
-    }
-    is_described |= word.first.size() >= kShortestStem && description.contains(word.first);
+    is_described |= word.is_long && Has(description, word.stem);
     const int own = std::max({in(name, kInName, kSynonymInName), in(context, kInContext, kSynonymInContext),
                               in(description, kInDescription, kSynonymInDescription)});
-    if (own == 0 && IsQualifier(word.first)) continue;
+    if (own == 0 && word.is_qualifier) continue;
     ++counted;
     is_vague |= own <= kSynonymInDescription;
-    is_named |= name.contains(word.first) || context.contains(word.first);
+    is_in_name |= Has(name, word.stem);
+    is_named |= Has(name, word.stem) || Has(context, word.stem);
     lacks_word |= own == 0;
     points += own;
   }
   if (candidate.is_at_hand) return points;
   // A name from elsewhere must explain each word of the guess, unless it stands in the guess and is near at hand.
-  const bool is_spelled = !candidate.is_foreign && candidate.bonus > 0 &&
-                          std::ranges::any_of(name, [&](const std::string& part) { return guess.contains(part); });
+  const bool is_spelled = !candidate.is_foreign && candidate.bonus > 0 && is_in_name;
   if (candidate.is_remote && is_vague && !is_spelled) return 0;
-  if ((matched.empty() && !is_described) || (candidate.is_foreign && !is_named)) return 0;
-  const auto share = static_cast<int>(kForWholeName * matched.size() / std::max<std::size_t>(name.size(), 1));
+  const auto matched = static_cast<std::size_t>(std::ranges::count_if(name.numbers, [&](std::size_t part) {
+    return std::ranges::any_of(
+        guess, [part](const GuessedWord& word) { return word.stem == part || Has(word.synonyms, part); });
+  }));
+  if ((matched == 0 && !is_described) || (candidate.is_foreign && !is_named)) return 0;
+  const auto share = static_cast<int>(kForWholeName * matched / std::max<std::size_t>(name.numbers.size(), 1));
   points = points / std::max(counted, 1) + share;
   return points < kEnough ? 0 : points + candidate.bonus - (lacks_word ? kForLackingWord : 0);
 }
@@ -203,13 +221,18 @@ int PointsOf(const Guess& guess, const Described& candidate, StemCache& stems) {
 std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
                                           std::size_t most) {
   constexpr int kMostBehind = 20;
-  meaning::Guess words;
   if (guess.size() > meaning::kLongestGuess) return {};
-  for (const std::string& stem : meaning::StemsOf(guess)) words[stem] = meaning::SynonymsOf(stem);
-  for (const char* filler : {"per", "of", "the", "num", "number"}) words.erase(filler);
-  if (words.empty()) return {};
   thread_local meaning::StemCache stems;
   stems.Trim();
+  std::set<std::string> typed = meaning::StemsOf(guess);
+  for (const char* filler : {"per", "of", "the", "num", "number"}) typed.erase(filler);
+  meaning::Guess words;
+  for (const std::string& stem : typed) {
+    words.push_back({stems.NumberOf(stem), {}, stem.size() >= meaning::kShortestStem, meaning::IsQualifier(stem)});
+    for (const std::string& other : meaning::SynonymsOf(stem))
+      words.back().synonyms.numbers.push_back(stems.NumberOf(other));
+  }
+  if (words.empty()) return {};
   std::vector<std::pair<int, std::size_t>> ranked;
   for (std::size_t place = 0; place < candidates.size(); ++place) {
     const int points = meaning::PointsOf(words, candidates[place], stems);
