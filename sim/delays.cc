@@ -11,11 +11,6 @@ namespace {
 
 constexpr std::size_t kPartBits = 6, kPartsOfOctave = std::size_t{1} << kPartBits;
 
-std::size_t BucketOfDelay(std::uint64_t nanoseconds) {
-  const std::size_t shift = static_cast<std::size_t>(std::bit_width(nanoseconds | kPartsOfOctave)) - kPartBits - 1;
-  return (shift * kPartsOfOctave) + (nanoseconds >> shift);
-}
-
 core::Duration MiddleOfBucket(std::size_t bucket) {
   const std::size_t shift = std::max<std::size_t>(bucket / kPartsOfOctave, 1) - 1;
   const std::uint64_t least = std::uint64_t{bucket - (shift * kPartsOfOctave)} << shift;
@@ -24,13 +19,19 @@ core::Duration MiddleOfBucket(std::size_t bucket) {
 
 }  // namespace
 
+std::size_t Delays::BucketOf(core::Duration delay) {
+  const auto nanoseconds = static_cast<std::uint64_t>(delay.count());
+  const std::size_t shift = static_cast<std::size_t>(std::bit_width(nanoseconds | kPartsOfOctave)) - kPartBits - 1;
+  return (shift * kPartsOfOctave) + (nanoseconds >> shift);
+}
+
 void Delays::Add(core::Duration delay, std::uint64_t times) {
   CHECK(delay >= core::Duration{});
   if (delay == kNever || times == 0) {
     never_ += times;
     return;
   }
-  const std::size_t bucket = BucketOfDelay(static_cast<std::uint64_t>(delay.count()));
+  const std::size_t bucket = BucketOf(delay);
   if (bucket >= buckets_.size()) buckets_.resize(bucket + kPartsOfOctave);
   buckets_[bucket] += times;
   ended_ += times;

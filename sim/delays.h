@@ -7,6 +7,7 @@
 // percentile is within 0.8 % of the true one, and the distributions of many runs can be added.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <vector>
 
@@ -20,6 +21,9 @@ class Delays {
 
   void Add(core::Duration delay, std::uint64_t times = 1);  // it may be kNever
   void Add(const Delays& other);
+
+  // A longer delay has the same bucket, or a later one.
+  static std::size_t BucketOf(core::Duration delay);
 
   [[nodiscard]] std::uint64_t count() const { return ended_ + never_; }
   [[nodiscard]] std::uint64_t never() const { return never_; }

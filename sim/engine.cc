@@ -51,12 +51,12 @@ Engine::Engine(std::shared_ptr<const Plan> plan, Shape shape, std::uint64_t seed
       chooser_(seed),
       physics_(*plan_, shape.members, shape.nodes, plan_->workload.clients),
       scheduler_(plan_->schedule, shape.nodes, chooser_),
-      callers_(OutageRule::Of(*plan_), shape.nodes, plan_->workload.clients),
+      callers_(shape.nodes, plan_->workload.clients),
+      waits_(*plan_, physics_),
       lag_(plan_->patience, shape.nodes),
       inboxes_(shape.nodes),
       clients_(*plan_, plan_->servers ? plan_->servers->nodes : shape.members),
       first_server_(plan_->servers ? plan_->servers->first : 0) {
-  callers_.outages.Watch(*plan_, physics_);
   DrawClocks(plan_->clock, physics_, chooser_);
   DrawDiskBudget(plan_->disk.budget, physics_, chooser_);
 }
@@ -78,9 +78,11 @@ Engine::~Engine() = default;
   const Network::Flight flight = physics_.network.SendPlainly(from, to, chooser_.seeded(), [&](core::Duration delay) {
     scheduler_.Push(scheduler_.Align(physics_.now + delay), kind, slot, about, chooser_);
   });
-  if (core::Rarely(flight.outcome == Network::Flight::Outcome::kLost)) NoteLoss(from, to);
-  const bool is_cut = core::Rarely(flight.outcome == Network::Flight::Outcome::kUndecided) &&
-                      physics_.network.CutPlainly(from, to, physics_.effects);
+  if (core::Usually(flight.outcome == Network::Flight::Outcome::kArrives)) return flight;
+  if (flight.outcome == Network::Flight::Outcome::kLost) NoteLoss(from, to);
+  const bool is_cut =
+      flight.outcome == Network::Flight::Outcome::kUndecided && physics_.network.CutPlainly(from, to, physics_.effects);
+  NoteMishap(from, to);
   return is_cut ? Network::Flight{0, Network::Flight::Outcome::kLost} : flight;
 }
 
@@ -94,7 +96,7 @@ Engine::Passage Engine::CheckPassage(const Event& event, std::uint32_t from, std
   }
   if (!network.watches_arrivals() || serving_) return Passage::kArrives;
   const Network::Retransmission again = network.Retransmit(from, to, number, physics_.now, chooser_, physics_.effects);
-  // An export that waits at a cut link says nothing of the other nodes. ServiceMeter knows whether all are cut off.
+  // An export that waits at a cut link says nothing of the other nodes.
   const bool waits_at_cut = again.step != Step::kNone && network.IsCut(from, to);
   if (again.is_unlucky || waits_at_cut) NoteLoss(from, to);
   if (again.step == Step::kGivenUp) return Passage::kKilled;
@@ -302,7 +304,7 @@ ServiceReport Engine::service() const {
 ServiceReport Engine::MeasureService(ServiceLevels& levels) const {
   ServiceReport report = callers_.service.Measured(physics_.now);
   report.answer = AnswerOf(*plan_).longest;
-  callers_.outages.Measure(physics_.now, levels, report);
+  WaitLedger(waits_).Measure(physics_, levels, report);
   return report;
 }
 
@@ -318,7 +320,6 @@ std::optional<LagReport> Engine::behind() const {
 // If no majority reaches all clients (say, a region is cut off with its clients), it must still serve those it reaches.
 void Engine::LookWhoCanServe() {
   changed_at_ = physics_.now;
-  callers_.outages.LookAtFaults(physics_);
   const Network& network = physics_.network;
   const std::vector<std::uint32_t> undisturbed = health_.MembersThatCanServe(physics_);
   if (!health_.LinkedMajority(physics_, undisturbed, network.endpoints()).empty())
@@ -454,7 +455,6 @@ bool Engine::Begin(const Event& event, NodeControl& control) {
   ReadOwnStates(control);
   const std::uint64_t effects = physics_.effects[active.kind];
   BeginFault(*plan_, active, physics_, chooser_);
-  callers_.outages.FaultBegan(physics_.now);
   fault_effects_.Began(active, effects, physics_.effects);
   clients_.NoteFaultChange();
   EndCalm(control);
@@ -513,7 +513,6 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
   TickFault(active, physics_, chooser_);
   health_.NoteVictims(windows_, open_);
   changed_at_ = physics_.now;
-  if (physics_.orders.empty()) callers_.outages.LookAtFaults(physics_);
   Absorb(event, DigestNumberOf(windows_[event.slot], *plan_));
   RecordFault(Entry::Kind::kFaultContinues, active, control);
   GoOn(event.slot, control);
@@ -521,6 +520,7 @@ bool Engine::Tick(const Event& event, NodeControl& control) {
 }
 
 void Engine::GoOn(std::uint32_t window, NodeControl& control) {
+  waits_.FaultActs(windows_[window], physics_);
   CarryOutOrders(control);
   const ActiveFault& active = windows_[window];
   health_.NoteDisturbances(physics_, &active);
@@ -590,7 +590,6 @@ void Engine::CalmDown() {
 }
 
 void Engine::CarryOutOrders(NodeControl& control) {
-  const bool has_orders = !physics_.orders.empty();
   for (std::size_t i = 0; i < physics_.orders.size(); ++i) {  // NOLINT(modernize-loop-convert): orders make orders
     const Order order = physics_.orders[i];
     switch (order.kind) {
@@ -637,7 +636,7 @@ void Engine::CarryOutOrders(NodeControl& control) {
   }
   physics_.orders.clear();
   TellPauses(control);
-  if (has_orders) callers_.outages.LookAtFaults(physics_);  // otherwise the caller's own look is enough
+  waits_.Look(physics_);
 }
 
 // The storm is over; see settle.h.
@@ -650,7 +649,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
   health_.NoteCore(core_);
   if (!core_.empty()) has_new_lapse_ |= promise_.Healed(core_, now());
   clients_.EndStorm(!core_.empty());
-  callers_.outages.EndStorm(physics_.now);
+  waits_.EndStorm(physics_.now);
   if (callers_.meter) callers_.meter->EndStorm(core_, physics_.now);
   for (std::uint32_t node = 0; node < node_count(); ++node) {
     if (physics_.processes[node].frozen && physics_.processes[node].pauses > 0) DropLine(node, control);  // never read

@@ -39,6 +39,7 @@
 #include "sim/observers/entry.h"
 #include "sim/observers/lag.h"
 #include "sim/observers/packet_recorder.h"
+#include "sim/observers/wait_ledger.h"
 #include "sim/plan.h"
 #include "sim/report.h"
 #include "sim/scheduler.h"
@@ -205,7 +206,7 @@ class Engine {
   // Also fills ServiceLevels::services.
   ServiceReport MeasureService(ServiceLevels& levels) const;
   // Call before the run starts.
-  void ObserveService(ServiceObserver& observer) { callers_.outages.SetObserver(observer); }
+  void ObserveWaits(ServiceObserver* attempts, ExportObserver* exports) { waits_.Observe(attempts, exports); }
   [[nodiscard]] std::vector<TypedFaultReport> typed_faults() const { return fault_effects_.Typed(physics_.effects); }
   std::optional<LagReport> behind() const;
   std::size_t pending() const { return scheduler_.pending(); }
@@ -297,6 +298,12 @@ class Engine {
   [[nodiscard]] facts::Health HealthOfMembers() const;
   // A link has lost a packet by chance, or holds it behind a lost one.
   [[gnu::cold]] void NoteLoss(std::uint32_t from, std::uint32_t to);
+  // Call it whenever the network has decided on a packet.
+  void NoteMishap(std::uint32_t from, std::uint32_t to) {
+    if (core::Rarely(physics_.network.has_mishap())) TellMishap(from, to);
+  }
+  // The receiver is down or busy, so the packet is lost or waits.
+  void NoteUnready(std::uint32_t from, std::uint32_t to);
   // Moves the end of the run to the start of a new closing phase.
   void LengthenSettle(const SettlePhase& next, NodeControl& control);
   // At that start: begins the closing phase and moves the end again. False: the run has reached its real end.
@@ -388,13 +395,15 @@ class Engine {
   Physics physics_;
   Scheduler scheduler_;
   Callers callers_;
+  WaitLedger waits_;
   Lag lag_;
   std::uint64_t events_ = 0;
   EventKind last_kind_ = kSettle;
   std::uint32_t last_to_ = 0;
   std::vector<Inbox> inboxes_;  // inboxes: events that wait for a paused or busy node
-  bool carries_query_ = false;  // the current packet is of a reader, so its fate excuses no failed export
   bool serving_ = false;        // the current event comes from an inbox, so it has already arrived
+  // That of the current packet; unset: it is one of the protocol's own.
+  std::optional<core::Exchange> carried_;
   ClientGroup clients_;
   std::optional<CauseRecorder> causes_;  // only if requested
   Triggers triggers_;                    // the triggers that fault windows wait for
@@ -428,6 +437,7 @@ class Engine {
   void TellIfCalm(NodeControl& control) const;
   void EndCalm(NodeControl& control);
   void LookWhoCanServe();
+  void TellMishap(std::uint32_t from, std::uint32_t to);
   // Call it whenever a fault may have paused or resumed a node.
   void TellPauses(NodeControl& control);
   // Undoes the fault, and notes how long its effects may last.

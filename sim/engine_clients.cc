@@ -22,26 +22,23 @@ std::optional<Engine::Asking> Engine::BeginRequest(const Event& wake, NodeContro
   const core::RequestId id = request->id;
   Absorb(wake, 0);
   callers_.Asked(wake.to, id.sequence, physics_.now);
-  if (const Process& server = physics_.processes[first_server_ + request->to];
-      !plan_->programs && (!server.up() || server.pauses > 0 ||
-                           !physics_.network.Carries(ClientEndpoint(wake.to), first_server_ + request->to)))
-    callers_.outages.WaitsAtPausedNode(ClientEndpoint(wake.to));
+  waits_.Asked(ClientEndpoint(wake.to), id.sequence, first_server_ + request->to, physics_);
   if (request->first_probe) control.Tell(EndpointOf(id.client), facts::ProbeSent{});
   Push(physics_.now + plan_->workload.timeout, kClientTimeout, static_cast<std::uint32_t>(id.sequence), wake.to);
   return Asking{id, first_server_ + request->to};
 }
 
 void Engine::NoteKind(core::ClientId client, bool only_reads) {
-  callers_.outages.AskedTo(ClientEndpoint(core::Number(client)), only_reads, physics_.now);
+  waits_.SetKind(ClientEndpoint(core::Number(client)), only_reads ? RequestKind::kRead : RequestKind::kWrite);
 }
 
 void Engine::EndRequest(core::RequestId id, std::uint32_t replica, bool served, NodeControl& control) {
   const std::uint32_t client = core::Number(id.client);
+  waits_.Ended(ClientEndpoint(client), served, physics_);
   if (served) {
     callers_.Served(client, physics_.now);
   } else {
     TellAbandoned(id, facts::AbandonReason::kRefused, control);
-    callers_.outages.Refused(ClientEndpoint(client), physics_.now);
     if (clients_.sticky()) callers_.liveness.StickyClientRefused(physics_.now);
   }
   if (clients_.Answer(client, replica - first_server_, served))
@@ -54,7 +51,7 @@ bool Engine::TimeOut(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   control.Record([&] { return Entry{.kind = Entry::Kind::kTimesOut, .request = {core::ClientId{event.to}, 0}}; });
   TellAbandoned({core::ClientId{event.to}, clients_[event.to].sequence}, facts::AbandonReason::kTimedOut, control);
-  callers_.outages.TimedOut(ClientEndpoint(event.to), physics_.now);
+  waits_.Ended(ClientEndpoint(event.to), false, physics_);
   Think(event.to);
   return true;
 }

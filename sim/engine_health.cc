@@ -38,9 +38,17 @@ facts::Health Engine::HealthOfMembers() const {
 }
 
 void Engine::NoteLoss(std::uint32_t from, std::uint32_t to) {
-  if (carries_query_) return;
-  callers_.outages.LostPacket(from, to, physics_.now);
+  if (carried_ && carried_->is_query) return;  // its fate excuses no failed export
   health_.disturbances().NoteLoss(from, to, physics_.now);
+}
+
+void Engine::TellMishap(std::uint32_t from, std::uint32_t to) {
+  waits_.Struck(carried_, from, to, physics_.network.TakeMishap(), physics_);
+}
+
+void Engine::NoteUnready(std::uint32_t from, std::uint32_t to) {
+  const Culprit culprit = waits_.troubles().HindranceOf(to, physics_);
+  if (culprit != Culprit::kNone) waits_.troubles().Note(from, culprit, physics_.now, physics_);
 }
 
 bool Engine::HasBroken(const Assumption& assumption) const {

@@ -108,6 +108,10 @@ void Engine::DropLine(std::uint32_t node, NodeControl& control) {
   if (!disk.BeginSync(written, {physics_.disk_plan, node, chooser_, physics_.effects}, &latency)) return;
   if (PowerFails(node)) [[unlikely]]
     return FailPower(node, control);
+  if (disk.slow > 0 || disk.stall.max.count() > 0) [[unlikely]] {
+    const Culprit culprit = CulpritOfFault(disk.stall.max.count() > 0 ? disk.stall_kind : disk.slow_kind);
+    waits_.troubles().Note(node, culprit, physics_.now + latency, physics_);
+  }
   Push(physics_.now + latency, kSync, disk.boot(), node);
 }
 
@@ -166,6 +170,7 @@ void Engine::StopNode(std::uint32_t node, Keeps keeps, NodeControl& control) {
 }
 
 void Engine::KillNode(std::uint32_t node, core::Duration down, NodeControl& control) {
+  waits_.troubles().Exits(node);
   StopNode(node, Keeps::kAll, control);
   RestartAfter(node, {down, down});
 }
@@ -202,6 +207,7 @@ void Engine::TakeDown(std::uint32_t node, std::uint64_t survivors, bool has_drai
   health_.disturbances().NoteEndpoint(node, true, physics_.now);
   physics_.roles.Crashed(node);
   callers_.Crashed(node, physics_.now);
+  waits_.WentDown(node, physics_);
   physics_.network.CloseConnections(node);
   physics_.processes[node].start_due = physics_.processes[node].reading = false;
   DropLine(node, control);
@@ -233,7 +239,7 @@ bool Engine::EndRead(const Event& event, NodeControl& control) {
   Absorb(event, 0);
   physics_.processes[event.to].reading = false;
   BootNode(event.to, control);
-  callers_.outages.LookAtFaults(physics_);
+  waits_.Look(physics_);
   return true;
 }
 

@@ -117,8 +117,9 @@ struct KeptLink {
 // A seed file keeps the edition of the model that it was found with, and so its course. The second edition came with
 // 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), distinct victims (targets.h), and
 // more time to settle after overlapping delays. The third came with 0.6.0. Its readers draw their sample by the seed,
-// and audit all traces (tools/binding/audit.h).
-inline constexpr std::uint32_t kFirstModelEdition = 1, kEditionOfAudit = 3, kModelEdition = 3;
+// and audit all traces (tools/binding/audit.h). So did the fourth. A typed fault lengthens its default duration, its
+// TCP always discards duplicates, and its runs settle fully after a violation.
+inline constexpr std::uint32_t kFirstModelEdition = 1, kEditionOfAudit = 3, kEditionOfWaits = 4, kModelEdition = 4;
 
 // One step of the way of exports: the nodes that receive them, and those that send to them.
 struct HopPlan {
@@ -126,6 +127,7 @@ struct HopPlan {
     std::uint32_t first = 0, nodes = 0;
     std::uint32_t exporter = 0;  // of their tier, as in facts::QueueChanged
     std::uint32_t queues = 0;    // that exporter's queues from this one on send nothing themselves
+    bool balances = false;       // each queue has its own receiver
   };
 
   std::string name;  // "backend", or a tier's
@@ -133,6 +135,7 @@ struct HopPlan {
   core::NeededNodes quorum{};
   bool is_regional = false;        // a sender uses only the receivers in its own region
   std::vector<Senders> senders{};  // empty for the first hop, whose senders are the applications
+  bool pins_callers = false;       // some senders cannot turn to another receiver
 };
 
 // The order in which records reach the medium. It decides which of them survive a power failure.
@@ -370,7 +373,7 @@ struct Plan {
   // Removing a window changes neither the draws of the others nor their numbers in the digest.
   bool independent_windows = false;
   bool knows_convergence = true;               // time_bounds.h can tell how soon the nodes must agree
-  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: see outages.h
+  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: see wait_ledger.cc
   struct Servers {
     std::uint32_t first = 0;
     std::uint32_t nodes = 0;
@@ -404,6 +407,7 @@ struct Plan {
   std::vector<Exclusion> exclusions{};   // the facts that its settings turn off; see tools/applicability/exclusions.h
   std::vector<Exclusion> provisional{};  // those that the run turns off if it shows their assumption to be broken
   std::optional<ReadersPlan> readers{};
+  bool has_default_storm = false;  // the scenario has no `run.duration`
 };
 
 }  // namespace sim

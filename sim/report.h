@@ -35,6 +35,7 @@ struct Measures;
 struct PromiseCounts;
 struct ServiceLevels;
 class ServiceObserver;
+class ExportObserver;
 
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
@@ -133,7 +134,7 @@ struct RequestCounts {
   std::uint64_t timed_out = 0;
 };
 
-// When the callers of the first hop were served, for the worst kind of request; see outages.h.
+// When the callers of the first hop were served, for the worst group; see observers/wait_ledger.h.
 struct ServiceReport {
   core::Duration waited{};             // total time in which at least one caller waited for an answer
   core::Duration longest{};            // the longest outage; 0: there was none
@@ -142,9 +143,8 @@ struct ServiceReport {
   core::Duration answer{};             // the longest fault-free round trip between nodes: two packets and two syncs
   core::Duration storm{};              // as far as the run got
   core::Duration threshold{};          // a period up to this long is no outage
-  std::uint64_t excused_failures = 0;  // of clients: the cluster was starting, or a link lost a packet by chance
+  std::uint64_t excused_failures = 0;  // of clients
   core::Duration slow_start{};         // the time of the first answer, if callers had to wait for it before any fault
-  core::Duration unknown{};            // of the storm: callers were unserved for long, and too few attempts show why
 
   // The share of the storm without an outage, rounded down.
   [[nodiscard]] std::uint32_t available_per_billion() const {
@@ -250,7 +250,9 @@ struct RunExtras {
   // With Plan::settles_until_done: whether a workload needs more time, whatever the invariants say. The binding sets
   // it.
   std::function<bool()> asks_for_time{};
-  SpanSearch* span_search = nullptr;  // see observers/span_search.h
+  SpanSearch* span_search = nullptr;             // see observers/span_search.h
+  ExportObserver* export_observer = nullptr;     // see waits.h; the binding sets it
+  std::optional<core::Fingerprint> told_span{};  // see ServiceLevels::told_wait
 };
 
 struct Report {

@@ -296,7 +296,7 @@ class RunLoop {
       trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.extras.whole_trail);
     }
     if (options.extras.timeline) timeline_.emplace(watched, shape, *options.extras.timeline, plan.max_events);
-    if (options.extras.service_observer != nullptr) engine_.ObserveService(*options.extras.service_observer);
+    engine_.ObserveWaits(options.extras.service_observer, options.extras.export_observer);
     if (options.record) engine_.KeepLog([this](Entry entry) { RecordLog(std::move(entry)); });
     report_.seed = options.seed;
   }
@@ -351,16 +351,27 @@ class RunLoop {
     if (finished_ && (watched_.broken().name == nullptr || keep_going || watched_.GoesOn())) watched_.JudgeEnd();
   }
 
+  // A run that only waits for a certain violation has no figures to complete.
+  [[nodiscard]] bool SettlesPastViolations() const {
+    const bool is_past_gap = watched_.broken().name != nullptr && watched_.GoesOn() && plan_.until.empty();
+    return plan_.model_edition >= kEditionOfWaits && (options_.keep_going || plan_.keep_going || is_past_gap);
+  }
+
   // At the end of the time to settle.
   bool GetsMoreTime() {
     watched_.JudgeVitals();
-    if (!options_.extras.is_pending || !engine_.MaySettleLonger() || watched_.broken().name != nullptr) return false;
+    if (!options_.extras.is_pending || !engine_.MaySettleLonger()) return false;
+    if (watched_.broken().name != nullptr && !SettlesPastViolations()) return false;
     if (options_.extras.asks_for_time && options_.extras.asks_for_time())
       return SettleLonger({.work = core::Details::Work::kShrinking});
     Report preview;
     ReportEngine(engine_, plan_, preview);
     watched_.PreviewEnd(plan_.nodes, preview);
     CompleteMonitors(watched_, plan_, preview);
+    std::erase_if(preview.monitors, [this](const MonitorReport& monitor) {
+      const bool is_final = monitor.outcome == Outcome::kViolated && monitor.work == core::Details::Work::kNone;
+      return is_final && SettlesPastViolations();
+    });
     PendingWork pending;
     for (const MonitorReport& monitor : preview.monitors) {
       const bool is_violated = monitor.outcome == Outcome::kViolated;

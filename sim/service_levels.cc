@@ -10,13 +10,23 @@ namespace {
 const ServiceLevel* WorstLevel(const std::vector<ServiceLevel>& services, bool is_first) {
   const ServiceLevel* worst = nullptr;
   for (const ServiceLevel& level : services) {
-    if (level.is_first != is_first || !level.region.empty()) continue;
+    if (level.is_first != is_first) continue;
     if (worst == nullptr || level.unserved > worst->unserved) worst = &level;
   }
   return worst;
 }
 
 }  // namespace
+
+bool ServiceGroup::Contains(const ServiceGroup& part) const {
+  const bool has_kind = kind == part.kind || (kind == RequestKind::kAny && part.kind != RequestKind::kQuery);
+  return is_first == part.is_first && (is_first || hop == part.hop) && has_kind &&
+         (region.empty() || region == part.region) && (receiver.empty() || receiver == part.receiver);
+}
+
+std::string ServiceGroup::PlaceWords() const {
+  return !receiver.empty() ? " at " + receiver : region.empty() ? "" : " in " + region;
+}
 
 Outage ServiceLevel::Longest() const {
   return outages.empty() ? Outage{} : *std::ranges::max_element(outages, {}, &Outage::length);

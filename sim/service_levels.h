@@ -13,6 +13,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
 #include "sim/delays.h"
+#include "sim/waits.h"
 
 namespace sim {
 
@@ -37,9 +38,9 @@ struct SpanDelays {
   bool has_replicas = false;      // false: the backend is one store, so kEverywhere only repeats kStored
 };
 
-// kAny also has the requests that neither read nor write, and all exports.
-enum class RequestKind : std::uint8_t { kAny, kRead, kWrite };
-inline constexpr std::array<std::string_view, 3> kRequestKindNames{"any", "reads", "writes"};
+// kAny also has the requests that neither read nor write, and all exports. It does not have the readers' queries.
+enum class RequestKind : std::uint8_t { kAny, kRead, kWrite, kQuery };
+inline constexpr std::array<std::string_view, 4> kRequestKindNames{"any", "reads", "writes", "queries"};
 
 inline constexpr std::string_view kHopOfClients = "cluster";
 
@@ -49,24 +50,40 @@ struct Outage {
   bool operator==(const Outage&) const = default;
 };
 
-// The service that one group of callers got for one kind of request; sim/observers/outages.h defines an outage.
-struct ServiceLevel {
-  std::string hop;        // the receivers: "backend", the name of a tier, or kHopOfClients
-  bool is_first = false;  // the callers are clients or applications; otherwise collectors
+// Names a group of work.
+struct ServiceGroup {
+  std::string hop{};      // the receivers: "backend", the name of a tier, or kHopOfClients
+  bool is_first = false;  // the callers are clients, applications or readers; otherwise collectors
   RequestKind kind = RequestKind::kAny;
-  std::string region{};  // of the callers; empty: all of them. Only the first hop has regions
+  std::string region{};    // of the callers; empty: all of them
+  std::string receiver{};  // of callers that cannot use another one: "gateway/0"; empty: all of them
 
-  std::vector<Outage> outages{};         // in order; the last may outlast the fault phase
-  core::Duration storm{};                // as far as the run got
-  core::Duration unserved{}, unknown{};  // of the storm, as in ServiceReport
-  // Attempts. A client's failure is excused if the cluster was starting, or a link lost a packet by chance.
+  // Whether all work of `part` belongs to this group too. The first hop counts as one, whichever receivers it has.
+  [[nodiscard]] bool Contains(const ServiceGroup& part) const;
+  // " in ap", " at gateway/0", or nothing.
+  [[nodiscard]] std::string PlaceWords() const;
+};
+
+// The service that one group got; sim/observers/outages.h defines an outage.
+struct ServiceLevel : ServiceGroup {
+  std::vector<Outage> outages{};  // in order; the last may outlast the fault phase
+  core::Duration storm{};         // as far as the run got
+  core::Duration unserved{};      // of the storm
+  // Attempts. Only a request or a query is ever `excused`; see sim/observers/wait_ledger.h.
   std::uint64_t answered = 0, failed = 0, excused = 0;
-  Delays latency{};                          // of the answered attempts
+  std::uint64_t given_up = 0;  // pieces of work: the other failed requests, and the exports that are not retried
+  Delays latency{};            // of the answered attempts
   std::vector<core::Duration> excused_at{};  // when the first few thousand of the excused attempts ended
 
+  [[nodiscard]] bool is_measured() const { return answered + failed > 0 || !outages.empty(); }
   [[nodiscard]] Outage Longest() const;  // empty if there is none
   // The share of the storm without an outage, rounded down.
   [[nodiscard]] std::uint32_t available_per_billion() const;
+};
+
+// The periods after the first election in which no leader ran and reached a majority.
+struct WithoutLeader {
+  core::Duration total{}, longest{};
 };
 
 // How the spans compare with Plan::max_delay.
@@ -74,7 +91,8 @@ struct LateSpans {
   SpanStage stage{};  // that of Plan::delay_until
   std::uint64_t spans = 0;
   std::uint64_t late = 0;                     // they took longer, or are lost
-  std::uint64_t pending = 0;                  // the run ended before their time was up
+  std::uint64_t pending = 0;                  // the run ended before their time was up, or their fate is unknown
+  std::uint64_t vanished = 0;                 // of the late ones: a hidden store acknowledged them, and lost them
   std::optional<core::Fingerprint> latest{};  // the one that took longest, or else one that never arrived
 };
 
@@ -103,9 +121,12 @@ struct QueryCounts {
 };
 
 struct ServiceLevels {
-  // The first is that of all requests at the first hop. Kinds, regions and later hops follow, if they had any request.
+  // The first is that of all requests at the first hop. Each group precedes its narrower ones.
   std::vector<ServiceLevel> services{};
-  std::optional<SpanDelays> delays{};  // only with applications
+  std::optional<WithoutLeader> without_leader{};  // only if a leader was elected
+  WaitSums waits{};                               // of the spans until they were stored, or of the clients' requests
+  std::optional<Wait> told_wait{};                // the longest of those, or that of RunExtras::told_span
+  std::optional<SpanDelays> delays{};             // only with applications
   std::optional<LateSpans> late_spans{};
   // Reads that missed a write which had been acknowledged before they began. Unset: requests are no reads and writes.
   std::optional<std::uint64_t> stale_reads{};
@@ -114,7 +135,7 @@ struct ServiceLevels {
   std::optional<std::uint64_t> bytes_between_regions{};  // of all packets, with their headers; unset without regions
   std::optional<QueryCounts> queries{};                  // only with readers
 
-  // The level with the most time in outages, among the kinds of the first hop, or among the later hops. Null: none.
+  // The level with the most time in outages, among the groups of the first hop, or of the later hops. Null: none.
   [[nodiscard]] const ServiceLevel* WorstOfFirstHop() const;
   [[nodiscard]] const ServiceLevel* WorstOfLaterHops() const;
 };

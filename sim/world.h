@@ -23,6 +23,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -501,6 +502,7 @@ class World : public Engine {
           ++announced_[type];
           physics_.roles.Learn(node, f);
           callers_.Learn(node, f, physics_.now);
+          waits_.Learn(node, f, physics_);
           lag_.Learn(node, f, physics_.now);
           if constexpr (kVisitsOnce) observer.OnAlternative(core::NodeId{node}, type, f);
         },
@@ -743,8 +745,12 @@ class World : public Engine {
     if constexpr (kExports) {
       if (core::Rarely(N::RelaysExport(message)) && plan_->exporter.tcp)
         return PostOnAnyLink(from, to, std::move(message));
-      if (core::Rarely(N::IsOfReader(message))) return PostOfReader(from, to, std::move(message));
+      if (core::Rarely(N::MayBeOfExchange(message))) return PostOfExchange(from, to, std::move(message));
     }
+    PostOnLink(from, to, std::move(message));
+  }
+
+  [[gnu::always_inline]] void PostOnLink(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
     const Network::Flight flight = SendPlainly(from, to, kMessage, transport_.messages.next(), to);
     if (flight.outcome == Network::Flight::Outcome::kArrives) [[likely]] {
       transport_.messages.Emplace(from, flight.number, std::move(message));
@@ -753,19 +759,34 @@ class World : public Engine {
     }
   }
 
-  [[gnu::cold, gnu::noinline]] void PostOfReader(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
-    carries_query_ = true;
-    PostOnAnyLink(from, to, std::move(message));
-    carries_query_ = false;
+  [[gnu::noinline]] void PostOfExchange(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
+    carried_ = N::ExchangeOf(message);
+    if (carried_) waits_.Sent(*carried_, from, to, physics_);
+    carries_query() ? PostOnAnyLink(from, to, std::move(message)) : PostOnLink(from, to, std::move(message));
+    carried_.reset();
+  }
+  [[nodiscard]] bool carries_query() const { return carried_ && carried_->is_query; }
+  template <class Packet>
+  static std::optional<core::Exchange> ExchangeOf([[maybe_unused]] const Packet& packet) {
+    if constexpr (requires { packet.id; }) {
+      return core::Exchange{.sequence = packet.id.sequence, .is_answer = kIsReply<Packet>};
+    } else if constexpr (kExports) {
+      return N::ExchangeOf(packet.message);
+    } else {
+      return std::nullopt;
+    }
   }
   template <class Packet>
-  static bool IsOfReader([[maybe_unused]] const Packet& packet) {
-    if constexpr (requires { N::IsOfReader(packet.message); }) return N::IsOfReader(packet.message);
-    return false;
+  static constexpr bool kIsReply = std::is_same_v<Packet, typename Transport<N>::ReplyPacket>;
+  // The packet has reached the end of its link.
+  template <class Packet>
+  [[gnu::noinline]] void NoteArrival(const Packet& packet, std::uint32_t from, std::uint32_t to) {
+    if (const std::optional<core::Exchange> exchange = ExchangeOf(packet))
+      waits_.Arrived(*exchange, from, to, physics_);
   }
 
   [[gnu::noinline]] void PostOnAnyLink(std::uint32_t from, std::uint32_t to, typename N::Message&& message) {
-    if (callers_.meter && !carries_query_ && from >= physics_.members && to < physics_.members)
+    if (callers_.meter && !carries_query() && from >= physics_.members && to < physics_.members)
       callers_.meter->Asked(from, 0, physics_.now);
     physics_.network.NextCarries(message.index());
     if constexpr (kExports) {
@@ -801,6 +822,7 @@ class World : public Engine {
                           Push(scheduler_.Align(physics_.now + delay), kind, slot, about);
                         });
     if (is_unlucky) NoteLoss(from, to);
+    NoteMishap(from, to);
   }
 
   // Like Send, but faster on a plain link. `pack` stores the content in `slab`.
@@ -822,9 +844,10 @@ class World : public Engine {
   }
   template <class Packets>
   [[gnu::noinline]] bool PassesChecks(const Event& event, std::uint32_t from, std::uint32_t to, Packets& slab) {
-    carries_query_ = IsOfReader(slab[event.slot]);
+    carried_ = ExchangeOf(slab[event.slot]);
     const Passage passage = CheckPassage(event, from, to, slab[event.slot].number);
-    carries_query_ = false;
+    NoteMishap(from, to);
+    carried_.reset();
     if (passage == Passage::kKilled) {
       RecordDrop(event, from == to ? Timeline::Fate::kDead : Timeline::Fate::kKilled);
       slab.Free(event.slot);
@@ -841,8 +864,7 @@ class World : public Engine {
   [[gnu::noinline]] bool IsTakenByBusy(const Event& event, std::uint32_t from, Packets& slab, Observer& observer) {
     Hands<Observer> hands(*this, observer);
     const Readiness readiness = CheckReady(event, hands);
-    if (readiness == Readiness::kWaits && physics_.processes[event.to].pauses > 0 && !IsOfReader(slab[event.slot]))
-      callers_.outages.WaitsAtPausedNode(from);
+    if (readiness != Readiness::kReady) NoteUnready(from, event.to);
     if (readiness == Readiness::kDead) {
       ++physics_.network.counts().dead;
       RecordDrop(event, Timeline::Fate::kDead);
@@ -875,6 +897,9 @@ class World : public Engine {
     // Effects are only collected while the handler runs, so the packet stays where it is.
     const auto& packet = messages[slot];
     if (!ComesThrough(event, packet.from, to, messages)) return false;
+    if constexpr (kExports) {
+      if (core::Rarely(N::MayBeOfExchange(packet.message))) NoteArrival(packet, packet.from, to);
+    }
     if (!KernelTakes(to, packet.message) && !IsTaken(event, packet.from, messages, observer)) return false;
     const core::NodeId from{packet.from};
     const std::size_t type = packet.message.index();
@@ -1021,17 +1046,21 @@ class World : public Engine {
         return HandOver(kRequest, transport_.requests.Put({id, kOnNoLink, std::move(request)}), *own);
       }
     }
+    carried_ = core::Exchange{.sequence = id.sequence};
     SendTo(transport_.requests, from, to, kRequest, to, std::move(request),
            [&](std::uint32_t number, typename N::Request&& content) {
              return transport_.requests.Put({id, number, std::move(content)});
            });
+    carried_.reset();
   }
 
   template <class Observer>
   [[gnu::noinline]] bool Ask(const Event& event, Observer& observer) {
     auto& requests = transport_.requests;
     const std::uint32_t client = ClientEndpoint(core::Number(requests[event.slot].id.client));
-    if (!ComesThrough(event, client, event.to, requests) || !IsTaken(event, client, requests, observer)) return false;
+    if (!ComesThrough(event, client, event.to, requests)) return false;
+    NoteArrival(requests[event.slot], client, event.to);
+    if (!IsTaken(event, client, requests, observer)) return false;
     if (causes_) RecordDelivery(event);
     const auto packet = std::move(requests[event.slot]);
     requests.Free(event.slot);
@@ -1059,10 +1088,13 @@ class World : public Engine {
         return HandOver(kReply, transport_.replies.Put({to, server, kOnNoLink, std::move(reply)}), client);
       }
     }
+    carried_ = core::Exchange{.sequence = to.sequence, .is_answer = true};
+    waits_.Sent(*carried_, from, ClientEndpoint(client), physics_);
     SendTo(transport_.replies, from, ClientEndpoint(client), kReply, client, std::move(reply),
            [&](std::uint32_t number, typename N::Reply&& content) {
              return transport_.replies.Put({to, from, number, std::move(content)});
            });
+    carried_.reset();
   }
 
   template <class Observer>
@@ -1081,6 +1113,7 @@ class World : public Engine {
     });
     Client& client = clients_[event.to];
     if (!client.waiting || packet.id.sequence != client.sequence) return true;  // it has timed out
+    NoteArrival(packet, packet.from, ClientEndpoint(event.to));
     const bool served = Served(packet.reply);
     if constexpr (MarksSessions<N>) client.mark = core::ClientsOf<N>::MarkAfter(client.mark, packet.reply);
     if (served) AnnounceReturned(packet.id, packet.from, packet.reply, observer);

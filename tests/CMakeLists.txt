@@ -195,7 +195,7 @@ add_test(NAME seeds.measured COMMAND faultline replay ${CMAKE_CURRENT_SOURCE_DIR
 set_tests_properties(seeds PROPERTIES TIMEOUT 600)
 set_tests_properties(seeds.measured PROPERTIES TIMEOUT 1800 LABELS searches)
 
-foreach(name accounts service known_outages)
+foreach(name accounts service known_outages known_delays)
   add_test(NAME ${name} COMMAND python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/properties/${name}.py ${FAULTLINE_PROGRAM} --seed 1)
   set_tests_properties(${name} PROPERTIES TIMEOUT 300 LABELS slow)
 endforeach()

@@ -259,7 +259,7 @@ template <class Node>
   witness::Witnessed<Tally<invariants::Panel<Node>>> panel(run.silent, run.tiers != nullptr, {}, run.supplied);
   panel.SetWitness(run.witness);
   panel.TallyTiers(run.tiers);
-  panel.TimeSpans(run.timer);
+  panel.TimeSpans(run.timer, run.waits);
   if constexpr (core::AlternativeOf<facts::TransactionPrepared, typename Node::Fact>) {
     if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
   }

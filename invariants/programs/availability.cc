@@ -1,7 +1,7 @@
 // Availability: a share of all operations succeeds, whatever the faults. With 100 %, it is total availability.
 //
 // The same share of the storm must be free of outages. A client that waits for its timeouts makes few operations, so
-// those alone would hide a long outage. Reads and writes are measured apart, and the fact has the worse of them.
+// those alone would hide a long outage. Each group of callers is measured apart, and the fact has the worst.
 #include "invariants/invariant.h"
 #include "invariants/outage_words.h"
 #include "protocols/core/facts/workload_facts.h"
@@ -21,16 +21,11 @@ struct Availability {
     }
     if (f.ended == 0) return Ruling::Undecided("no operation has ended");
     if (f.succeeded * kBillion < f.required_per_billion * f.ended) {
-      return Ruling::Broken(
-          core::Texts(f.ended - f.succeeded, " of ", f.ended, " ", f.operations,
-                      " failed or timed out, which is more than expect.availability allows",
-                      f.excused == 0 ? "" : core::Texts("; the start or a lost packet excuses another ", f.excused)));
-    }
-    if (f.available_per_billion < f.required_per_billion + f.unknown_per_billion) {
-      return Ruling::Undecided(
-          "callers waited too long to show whether the cluster could serve; shorten workload.timeout, or the "
-          "exporter's "
-          "timeout and backoff");
+      return Ruling::Broken(core::Texts(
+          f.ended - f.succeeded, " of ", f.ended, " ", f.operations,
+          " failed or timed out, which is more than expect.availability allows",
+          f.excused == 0 ? ""
+                         : core::Texts("; the start, a lost packet or a stopped node excuses another ", f.excused)));
     }
     return Ruling::Fine(static_cast<std::uint32_t>(f.ended));
   }

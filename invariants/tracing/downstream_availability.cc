@@ -1,7 +1,8 @@
-// Downstream availability: each hop after the first has no outage for the scenario's share of the storm.
+// Downstream availability: each hop after the first has no outage for the scenario's share of the storm, and
+// serves that share of its exports.
 //
 // A gateway acknowledges spans for as long as its queue has room, so its applications cannot see that the backend is
-// down. Its own exports can (sim/observers/service_meter.h).
+// down. Its own exports can (sim/observers/wait_ledger.h).
 #include <cstdint>
 
 #include "invariants/invariant.h"
@@ -20,11 +21,12 @@ struct DownstreamAvailability {
                                         TooLittleTimeWords(f.available_per_billion, "expect.downstream_availability"),
                                         LongestOutageWords(f.outage_from, f.outage_length)));
     }
-    if (f.answered == 0) return Ruling::Undecided(core::Texts("no export to ", f.hop, " succeeded"));
-    if (f.available_per_billion < std::uint64_t{f.required_per_billion} + f.unknown_per_billion) {
-      return Ruling::Undecided(core::Texts("collectors waited too long to show whether ", f.hop,
-                                           " could serve; shorten their exporters' timeout and retry_on_failure"));
+    constexpr std::uint64_t kBillion = 1'000'000'000;
+    if (f.answered * kBillion < f.required_per_billion * (f.answered + f.given_up)) {
+      return Ruling::Broken(core::Texts(f.given_up, " of ", f.answered + f.given_up, " exports to ", f.hop,
+                                        " were given up, which is more than expect.downstream_availability allows"));
     }
+    if (f.answered == 0) return Ruling::Undecided(core::Texts("no export to ", f.hop, " succeeded"));
     return Ruling::Fine(static_cast<std::uint32_t>(f.answered));
   }
 };

@@ -32,7 +32,7 @@ struct SpanDelay {
                                         Worst(f)));
     }
     if (f.late + f.pending > allowed)
-      return Ruling::Undecided(core::Texts("the run ended before the time of ", f.pending, " spans was up"));
+      return Ruling::Undecided(core::Texts("the run ended before ", f.pending, " spans were known to be ", f.stage));
     return Ruling::Fine(static_cast<std::uint32_t>(f.spans));
   }
 };

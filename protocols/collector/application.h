@@ -85,7 +85,7 @@ struct Application {
         break;
     }
     ExportDue(env);
-    facts::ExporterLevel level = Level();
+    facts::ExporterLevel level = Level(env);
     level.retried = timer.kind == ApplicationTimer::Kind::kRetry;
     env.Announce(level);
   }
@@ -147,12 +147,15 @@ struct Application {
     env.Arm(ApplicationTimer{kind}, {after, after});
   }
 
-  [[nodiscard]] facts::ExporterLevel Level() const {
-    return {exporter.held() + finished.size(), exporter.sending.has_value(), exporter.pauses()};
+  template <class Env>
+  [[nodiscard]] facts::ExporterLevel Level(const Env& env) const {
+    const std::uint64_t held = exporter.held() + finished.size();
+    if (!exporter.sending) return {held};
+    return {held, true, exporter.pauses(), false, exporter.LastReceiver(env), exporter.sending->sequence};
   }
   template <class Env>
   void AnnounceLevel(Env& env) {
-    env.Announce(Level());
+    env.Announce(Level(env));
   }
 
   // Only one export is in flight, and a batch is cut only when it can be sent. Spans accumulate meanwhile, so a slow

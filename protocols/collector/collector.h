@@ -27,6 +27,7 @@
 #include "protocols/collector/tiers/node.h"
 #include "protocols/collector/traffic.h"
 #include "protocols/core/env.h"
+#include "protocols/core/exchange.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/backend_facts.h"
 #include "protocols/core/order.h"
@@ -254,8 +255,17 @@ struct NodeOf {
         message);
     return relays;
   }
-  static bool IsOfReader(const Message& message) {
-    return std::holds_alternative<TraceQuery>(message) || std::holds_alternative<TraceAnswer>(message);
+  // The protocol's own messages come first, and are most of all.
+  static bool MayBeOfExchange(const Message& message) {
+    return message.index() >= std::variant_size_v<typename Substrate::Message>;
+  }
+  static std::optional<core::Exchange> ExchangeOf(const Message& message) {
+    if (const auto* m = std::get_if<Export>(&message)) return core::Exchange{m->sequence, false, false};
+    if (const auto* m = std::get_if<ExportAnswer>(&message)) return core::Exchange{m->sequence, false, true};
+    if (const auto* m = std::get_if<ExportRefused>(&message)) return core::Exchange{m->sequence, false, true};
+    if (const auto* m = std::get_if<TraceQuery>(&message)) return core::Exchange{m->query, true, false};
+    if (const auto* m = std::get_if<TraceAnswer>(&message)) return core::Exchange{m->query, true, true};
+    return std::nullopt;
   }
   // How long the exporter waits for the attempt that this message belongs to. None: it belongs to no export.
   static std::optional<core::Duration> TimeoutOf(core::NodeId from, core::NodeId to, const Message& message,

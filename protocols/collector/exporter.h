@@ -63,6 +63,11 @@ struct Exporter {
   [[nodiscard]] bool pauses() const { return sending && sending->pausing; }
   std::uint64_t held() const { return queued + (sending ? sending->batch.spans().size() : 0); }
 
+  template <class Env>
+  [[nodiscard]] core::NodeId LastReceiver(const Env& env) const {
+    return Receiver(env);
+  }
+
   // Queues a batch. `waiting` spans are held elsewhere but count towards the same bound. A batch that is sent
   // immediately needs no room, so a recorded batch may be larger than the queue.
   template <class Env>

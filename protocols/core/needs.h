@@ -84,13 +84,15 @@ struct Needs {
   // campaign when told to take over, pass an abort on, and renew their sessions. Checked by the invariants that
   // docs/development/liveness.md lists under "Prompt nodes".
   bool is_prompt = false;
-  // A period in which faults leave fewer nodes counts as an outage, whether or not a caller asks. An export is a write.
+  // While fewer nodes run, an attempt at a stopped one counts towards an outage. An export is a write.
   NeededNodes write_quorum{}, read_quorum{};
   // The entries that a log keeps behind its snapshot, and the parameter that sets this. Empty: it keeps all.
   std::optional<std::uint32_t> kept_entries{};
   std::string_view keeps{};
   // Set for a backend that only its answers can judge (protocols/backend/backend.h).
   std::optional<AnswerPromise> answers{};
+  // The slowest answer may take this long, if the usual one keeps to `answer`. Unset: no longer than that.
+  std::optional<Duration> slowest_answer{};
 
   Needs& Prompt() {
     is_prompt = true;
@@ -99,8 +101,10 @@ struct Needs {
 
   // The parameter `name` allows an answer to take this long. The strictest such parameter is kept.
   Needs& AnswerWithin(Duration allowed, std::string_view name) {
+    if (slowest_answer && *slowest_answer > allowed) slowest_answer = allowed;
     if (answer && *answer <= allowed) return *this;
     answer = allowed;
+    slowest_answer.reset();
     timeout = name;
     return *this;
   }

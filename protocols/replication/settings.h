@@ -109,6 +109,9 @@ core::Needs NeedsOf(const Config& config, std::optional<std::uint32_t> drift) {
                     std::uint64_t{std::max(config.max_batch, 1u)} * std::max(config.max_inflight, 1u)};
   if constexpr (requires { config.election_timeout; }) {
     needs.answer = std::max(config.election_timeout.min - kElectionSlack, core::Duration{}) / kAnswersPerElection;
+    // A heartbeat takes half of the timeout at most, so a fifth for its answer leaves room for drift and a further
+    // sync.
+    needs.slowest_answer = std::max(*needs.answer, config.election_timeout.min / (kAnswersPerElection + 1));
     needs.timeout = "election_timeout";
     if (core::IsNarrow(config.election_timeout)) needs.obstacle = core::kNarrowElectionTimeout;
     if constexpr (requires { config.heartbeat; }) {

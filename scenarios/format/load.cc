@@ -111,8 +111,8 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     ReadRegional(from, to.plan);
     if (from.traces().has_readers() || HasQueries(from))
       to.plan.readers = ReadReaders(from.traces().readers(), HasPrograms(from), *this);
-    // TCP discards a duplicate. A `like` alone does not, since its runs without a loss keep their released digests.
-    if (from.traces().transport() == "tcp") to.plan.exporter.duplicate = {};
+    const bool is_default_tcp = to.plan.exporter.tcp && origin_.model_edition >= sim::kEditionOfWaits;
+    if (is_default_tcp || from.traces().transport() == kOverTcp) to.plan.exporter.duplicate = {};  // TCP discards them
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
               "want a source (" + absl::StrJoin(EmbeddedSources(), ", ") + ", or a path) or generated.services");
@@ -589,9 +589,9 @@ std::vector<std::string> BuiltInScenarios() {
   return names;
 }
 
-// A fault that begins after the default fault phase lengthens it, to the end of the last window with an `at`. So does
-// one that needs its whole window. The length becomes a field, so that swarms, seed files and the shrinker see it.
-void MakeRoomForLateFaults(Scenario& scenario) {
+// A fault with an `at` that outlasts the default fault phase lengthens it. In an older seed file, it must begin after
+// that phase, or need its whole window. The length becomes a field, so that swarms, seed files and the shrinker see it.
+void MakeRoomForLateFaults(std::uint32_t model_edition, Scenario& scenario) {
   if (!scenario.run().duration().empty()) return;
   Duration needed{}, last_end{};
   for (const faultline::scenarios::Fault& fault : scenario.faults()) {
@@ -602,7 +602,9 @@ void MakeRoomForLateFaults(Scenario& scenario) {
         ParseLatency(fault.lasts().empty() ? kDefaultLength : fault.lasts()).value_or(sim::Latency{}).Longest();
     const Duration end = begin + std::min(lasts, FieldReader::kLongest);
     const int kind = sim::FindFaultKind(fault.kind());
-    needed = std::max(needed, kind >= 0 && sim::FaultKinds()[kind]->traits.needs_whole_window ? end : begin);
+    const bool needs_end =
+        model_edition >= sim::kEditionOfWaits || (kind >= 0 && sim::FaultKinds()[kind]->traits.needs_whole_window);
+    needed = std::max(needed, needs_end ? end : begin);
     last_end = std::max(last_end, end);
   }
   if (needed > kDefaultStorm)
@@ -612,9 +614,11 @@ void MakeRoomForLateFaults(Scenario& scenario) {
 // Fills `to` with the valid fields even if others have errors.
 absl::Status ResolveInto(Scenario proto, Locations where, const Origin& origin, const std::string& prefix,
                          LoadedScenario& to) {
-  MakeRoomForLateFaults(proto);
+  const bool has_default_storm = proto.run().duration().empty();
+  MakeRoomForLateFaults(origin.model_edition, proto);
   Resolver resolver(where, origin, prefix);
   resolver.Resolve(proto, to);
+  to.plan.has_default_storm = has_default_storm;
   ReadPrograms(proto, origin, resolver, to);
   to.proto = std::move(proto);
   to.where = std::move(where);

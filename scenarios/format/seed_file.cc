@@ -487,7 +487,7 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
     return absl::InvalidArgumentError(where.Error("model", "this edition is newer than this program"));
   if (origin.kernel_edition > sim::programs::kKernelEdition)
     return absl::InvalidArgumentError(where.Error("platform.kernel", "this edition is newer than this program"));
-  // A file from before 0.4.0 keeps its course.
+  // A file keeps the transport that was the default when it was saved.
   if (!proto.exports_over_tcp() && proto.scenario().traces().transport().empty() && ExportsOverTcp(proto.scenario()))
     proto.mutable_scenario()->mutable_traces()->set_transport(std::string(kAsMessages));
   absl::StatusOr<LoadedScenario> scenario =

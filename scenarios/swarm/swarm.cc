@@ -168,6 +168,7 @@ class Swarm {
     if (scenario_.has_traces()) DrawTraces(*scenario_.mutable_traces());
     if (scenario_.has_traces() && (protocol_.is_backend || scenario_.traces().has_readers())) DrawReaders();
     if (draws_rare_settings_) DrawRareSettings(chooser_, given_, scenario_);
+    if (scenario_.has_traces() && !protocol_.is_compared) DrawTransport(chooser_, given_, scenario_);
     DrawRun();
     if (scenario_.has_traces() && !protocol_.is_compared) {
       DrawStormWithApplications(chooser_, Conditions(), given_, scenario_);

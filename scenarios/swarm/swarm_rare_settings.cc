@@ -52,6 +52,9 @@ void DrawRate(Stream& draw, Scenario& scenario) {
 
 bool Balances(const Tier::Exporter& exporter) { return exporter.has_resolver(); }
 
+// In percent. Lost messages cause more retries and duplicates, and so reach more code.
+constexpr int kShareOfTcp = 25;
+
 class TierSettings {
  public:
   TierSettings(core::Chooser& chooser, const TierConditions& conditions, Scenario& scenario)
@@ -68,8 +71,6 @@ class TierSettings {
       DrawRoutes(tier);
       DrawLikeness(tier);
     }
-    // Otherwise `like` would choose TCP.
-    if (traces_.transport().empty() && ExportsOverTcp(scenario_)) traces_.set_transport(std::string(kAsMessages));
   }
 
  private:
@@ -81,7 +82,8 @@ class TierSettings {
   // A connection that backs off could miss the deadline of a graceful restart.
   void DrawTransport() {
     Stream draw(chooser_, "transport of tiers");
-    if (!draw.Chance(6) || conditions_.faults == TierFaults::kRestarts || !traces_.transport().empty()) return;
+    if (!draw.Chance(kShareOfTcp) || conditions_.faults == TierFaults::kRestarts || !traces_.transport().empty())
+      return;
     traces_.set_transport(std::string(kOverTcp));
     if (draw.Chance(50)) traces_.mutable_tiers(0)->set_max_recv_msg_size_mib(20);  // the applications then use gRPC
   }
@@ -173,11 +175,27 @@ void DrawRareSettings(core::Chooser& chooser, const faultline::scenarios::Scenar
   if (scenario.has_workload() && !scenario.workload().roaming() && Stream(chooser, "sticky clients").Chance(2))
     scenario.mutable_workload()->set_sticky(true);
   if (!scenario.has_traces() || !scenario.traces().tiers().empty()) return;
-  if (scenario.traces().transport().empty() && Stream(chooser, "transport").Chance(8))
-    scenario.mutable_traces()->set_transport(std::string(kOverTcp));
   const bool is_open =
       given.traces().ByteSizeLong() == 0 && !given.cluster().has_network() && !given.cluster().has_exports();
   if (Stream draw(chooser, "rate of spans"); is_open && draw.Chance(5)) swarm_rare_settings::DrawRate(draw, scenario);
+}
+
+// A scenario that imitates real software, or has limits, was written for TCP. Drawn tiers have made their own choice.
+void DrawTransport(core::Chooser& chooser, const faultline::scenarios::Scenario& given,
+                   faultline::scenarios::Scenario& scenario) {
+  const faultline::scenarios::Traces& typed = given.traces();
+  const auto is_like = [](const faultline::scenarios::Tier& tier) { return !tier.like().empty(); };
+  if (!scenario.traces().transport().empty() || !typed.exporter().like().empty() ||
+      std::ranges::any_of(typed.tiers(), is_like))
+    return;
+  const faultline::scenarios::Expect& expect = given.expect();
+  const bool has_limit = !(expect.max_delay() + expect.max_dropped() + expect.max_duplicated() +
+                           expect.max_partial_traces() + expect.availability() + expect.downstream_availability())
+                              .empty();
+  const bool has_drawn_tiers = scenario.traces().tiers_size() > typed.tiers_size();
+  const bool is_tcp =
+      !has_drawn_tiers && (has_limit || Stream(chooser, "transport").Chance(swarm_rare_settings::kShareOfTcp));
+  scenario.mutable_traces()->set_transport(std::string(is_tcp ? kOverTcp : kAsMessages));
 }
 
 void DrawRareTierSettings(core::Chooser& chooser, const TierConditions& conditions,

@@ -23,4 +23,8 @@ void DrawRareSettings(core::Chooser& chooser, const faultline::scenarios::Scenar
 void DrawRareTierSettings(core::Chooser& chooser, const TierConditions& conditions,
                           faultline::scenarios::Scenario& scenario);
 
+// For a scenario with traces, after its tiers: TCP, or messages that stay lost.
+void DrawTransport(core::Chooser& chooser, const faultline::scenarios::Scenario& given,
+                   faultline::scenarios::Scenario& scenario);
+
 }  // namespace scenarios

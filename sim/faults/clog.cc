@@ -34,8 +34,6 @@ void ClogLinks(FaultScope& scope, Links links, std::int64_t times) {
   if (scope.Word(kMode) == kHold) HoldWhatIsUnderWay(scope, links);
   scope.Interfere(Edit, std::move(links),
                   {static_cast<std::int64_t>(scope.Word(kMode)), begin, scope.active.window.end.count(), times});
-  if (scope.Word(kMode) != kSlow)
-    scope.physics.network.NoteBlocking(static_cast<std::uint32_t>(scope.active.undo.back()));
 }
 
 // Clogs the link from the victim to one other random member.

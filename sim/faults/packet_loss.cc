@@ -13,8 +13,6 @@ void Edit(PacketScope& packet) {
 void Begin(FaultScope& scope) {
   const std::int64_t chance = scope.Share(kChance).parts_per_billion;
   scope.Interfere(Edit, LinksOfVictims(scope, kDirection, kLinks), {chance});
-  if (chance == Ratio::kBillion)
-    scope.physics.network.NoteBlocking(static_cast<std::uint32_t>(scope.active.undo.back()));
 }
 
 }  // namespace

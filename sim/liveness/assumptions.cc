@@ -141,8 +141,7 @@ constexpr Assumption kOnceInOrder{
 constexpr Assumption kLongestAnswerInTime{
     "longest_answer_in_time", "timeouts in cluster.config that allow for the longest round trip and its two syncs",
     "One late heartbeat may rightly depose a leader.", [](const Plan& plan) {
-      const core::Duration allowed = plan.answer_within.value_or(assumptions::AllowedAnswer(plan));
-      return QueuedAnswerOf(plan) + plan.clock.timer_slack.Longest() <= allowed;
+      return QueuedAnswerOf(plan) + plan.clock.timer_slack.Longest() <= SlowestAllowedAnswer(plan);
     }};
 
 constexpr Assumption kUsualAnswerInTime{

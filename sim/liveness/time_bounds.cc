@@ -144,6 +144,11 @@ Delay AnswerOf(const Plan& plan) {
   return {2 * (packet.typical + MeanOf(sync)), 2 * (packet.longest + sync.Longest())};
 }
 
+Duration SlowestAllowedAnswer(const Plan& plan) {
+  if (plan.needs.slowest_answer && plan.model_edition >= kEditionOfWaits) return *plan.needs.slowest_answer;
+  return plan.answer_within.value_or(plan.needs.answer.value_or(kBeyondAnyRun));
+}
+
 // A node may pass the request on to the leader, which replicates it.
 Delay RequestOf(const Plan& plan) {
   const Delay packet = DelayOf(CallersLink(plan), plan), answer = AnswerOf(plan);
@@ -212,7 +217,7 @@ Duration LongerSettle(const facts::TimeToSettle& settle) {
 const Assumption* BrokenForSpread(const Plan& plan) {
   if (!kModerateLoss.is_met(plan)) return &kModerateLoss;
   if (!kNoObstacle.is_met(plan)) return &kNoObstacle;
-  return plan.needs.answer.value_or(kBeyondAnyRun) < QueuedAnswerOf(plan) ? &kLongestAnswerInTime : nullptr;
+  return SlowestAllowedAnswer(plan) < QueuedAnswerOf(plan) ? &kLongestAnswerInTime : nullptr;
 }
 
 Duration SpreadWithin(const Plan& plan, LoadSoFar load) {

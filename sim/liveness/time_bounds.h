@@ -26,6 +26,8 @@ struct Delay {
 Delay DelayOf(const LinkPlan& link, const Plan& plan);
 // Of a round trip between two members, which both sync before they send.
 Delay AnswerOf(const Plan& plan);
+// The longest such round trip that the protocol's timeouts allow for.
+core::Duration SlowestAllowedAnswer(const Plan& plan);
 // Of a client's request or an export, from sending it to the reply.
 Delay RequestOf(const Plan& plan);
 // Whether the link drops packets without any fault.

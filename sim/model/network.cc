@@ -31,6 +31,7 @@ bool IsPlain(const LinkPlan& plan) {
   LinkPlan plain;
   plain.latency = plan.latency;
   plain.loss = plan.loss;
+  plain.reorder_delay = plan.reorder_delay;  // it has no effect without `reorder`
   plain.tcp = plan.tcp && plan.loss.parts_per_billion == 0;
   return plan == plain && (plan.latency.shape == Latency::Shape::kUniform ||
                            (plan.latency.shape == Latency::Shape::kConstant && plan.latency.max <= plan.latency.min));
@@ -101,11 +102,16 @@ std::uint64_t PacketScope::Draw(std::uint64_t bound) {
   return answer;
 }
 
+void PacketScope::Mishap() {
+  network_.mishap_ = CulpritOfFault(kind_);
+  Effect();
+}
+
 void PacketScope::Lose() {
   if (fate.copies == 0) return;
   fate.copies = 0;
   ++counts_->lost;
-  Effect();
+  Mishap();
 }
 
 void PacketScope::Duplicate() {
@@ -120,7 +126,7 @@ void PacketScope::Duplicate() {
 void PacketScope::Delay(core::Duration by) {
   if (by.count() == 0 || lost()) return;
   for (std::uint32_t copy = 0; copy < fate.copies; ++copy) fate.delay[copy] += by;
-  Effect();
+  Mishap();
 }
 
 void PacketScope::Slow(std::int64_t times, core::TrueTime until) {
@@ -131,7 +137,7 @@ void PacketScope::Slow(std::int64_t times, core::TrueTime until) {
     slowed = slowed || slow > delay;
     delay = slow;
   }
-  if (slowed) Effect();
+  if (slowed) Mishap();
 }
 
 void PacketScope::HoldBetween(core::TrueTime begin, core::TrueTime end) {
@@ -142,7 +148,7 @@ void PacketScope::HoldBetween(core::TrueTime begin, core::TrueTime end) {
     fate.delay[copy] = end - now;
     held = true;
   }
-  if (held) Effect();
+  if (held) Mishap();
 }
 
 void PacketScope::Corrupt(std::uint8_t bits) {
@@ -150,7 +156,7 @@ void PacketScope::Corrupt(std::uint8_t bits) {
   for (std::uint32_t copy = 0; copy < fate.copies; ++copy) {
     fate.flips[copy] = static_cast<std::uint8_t>(std::min(fate.flips[copy] + bits, kMostFlips));
   }
-  Effect();
+  Mishap();
 }
 
 void PacketScope::ResetConnection() {
@@ -276,12 +282,15 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
   if (IsCut(from, to)) {
     ++counts_.cut;
     ++effects[damage_[LinkIndex(from, to)].cut_by];
+    mishap_ = CutBy(from, to);
     return;
   }
   if (plan.bandwidth > 0) {
     const bool has_room = Enqueue(plan, from, to, now, size, chooser, fate);
-    if (!has_room || fate.queued > longest_short_wait_)
+    if (!has_room || fate.queued > longest_short_wait_) {
       has_new_long_wait_ |= !std::exchange(had_long_wait_[static_cast<std::size_t>(ClassOf(from, to))], true);
+      mishap_ = Culprit::kFullLink;
+    }
     if (!has_room) {
       ++counts_.overflowed;
       return;
@@ -290,6 +299,7 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
   if (burst || Loses(plan, from, to, fate.number, chooser)) {
     ++counts_.lost;
     fate.is_unlucky = true;
+    mishap_ = Culprit::kChance;
     return;
   }
   fate.copies = 1;
@@ -303,6 +313,7 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
     if (plan.corrupt.Happens(DrawOnce(chooser, core::Purpose::kCorrupt, from, to, name))) fate.flips[copy] = 1;
   }
   fate.is_unlucky = fate.flips[0] > 0;
+  if (fate.is_unlucky) mishap_ = Culprit::kChance;
   if (!active_.empty()) Edit(from, to, now, chooser, effects, size, fate);
   if (plan.fifo) {
     for (std::uint32_t copy = 0; copy < fate.copies; ++copy) {
@@ -521,10 +532,12 @@ Network::Arrival Network::Arrive(std::uint32_t from, std::uint32_t to, std::uint
   if (number < transit.killed_before) {
     ++counts_.cut;
     ++effects[transit.killed_by];
+    mishap_ = CulpritOfFault(transit.killed_by);
     return Arrival::kKilled;
   }
   if (number < transit.held_before && now < transit.held_until) {
     ++effects[transit.held_by];
+    mishap_ = CulpritOfFault(transit.held_by);
     *until = transit.held_until;
     return Arrival::kHeld;
   }
@@ -546,14 +559,6 @@ std::uint32_t Network::Add(Interference interference) {
 
 std::uint32_t Network::FindMessage(std::string_view name) const {
   return static_cast<std::uint32_t>(std::ranges::find(message_names_, name) - message_names_.begin());
-}
-
-bool Network::Carries(std::uint32_t a, std::uint32_t b) const {
-  return Linked(a, b) && std::ranges::none_of(active_, [&](std::uint32_t number) {
-           const Interference& one = interferences_[number];
-           return one.blocks && !one.message && one.links.Admits(ClassOf(a, b)) &&
-                  (one.links.Contains(a, b) || one.links.Contains(b, a));
-         });
 }
 
 void Network::WantSizes(std::uint32_t number) {

@@ -21,6 +21,7 @@
 #include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
+#include "sim/model/culprit.h"
 #include "sim/plan.h"
 #include "sim/report.h"
 
@@ -147,6 +148,9 @@ class PacketScope {
 
  private:
   friend class Network;
+  // An effect that loses the packet or holds it up.
+  void Mishap();
+
   Network& network_;
   core::Chooser* chooser_ = nullptr;
   core::ChoiceName name_;
@@ -167,7 +171,6 @@ struct Interference {
   core::List<std::int64_t> memory;  // by link; empty unless Network::Remember was called
   bool wants_sizes = false;
   std::optional<std::uint32_t> message{};  // it affects only messages of this type; see Network::FindMessage
-  bool blocks = false;                     // it loses or holds every packet that it affects
 };
 
 class Network {
@@ -194,13 +197,15 @@ class Network {
   template <class Carry>
   Flight SendPlainly(std::uint32_t from, std::uint32_t to, core::Seeded& chooser, Carry&& carry) {
     const PlainLink& link = plain_[static_cast<std::size_t>(ClassOf(from, to))];
-    if (core::Rarely(link.latencies == 0) || core::Rarely(!active_.empty()) || IsCut(from, to) || IsCall(from, to))
+    if (core::Rarely(link.latencies == 0) || core::Rarely(!active_.empty()) || core::Rarely(!silences_.empty()) ||
+        IsCut(from, to) || IsCall(from, to))
       return {0, Flight::Outcome::kUndecided};
     ++counts_.sent;
     const Fate fate{.number = PacketsOf(from, to)++};
     LinkDraws loss(chooser, core::Purpose::kLoss, from, to, fate.number);
     if (core::Rarely(loss(Ratio::kBillion) < link.loss.parts_per_billion)) {
       ++counts_.lost;
+      mishap_ = Culprit::kChance;
       return {fate.number, Flight::Outcome::kLost};
     }
     const std::uint64_t longer = LinkDraws(chooser, core::Purpose::kLatency, from, to, FirstCopy(fate))(link.latencies);
@@ -215,6 +220,7 @@ class Network {
     ++PacketsOf(from, to);
     ++counts_.cut;
     ++effects[damage_[LinkIndex(from, to)].cut_by];
+    mishap_ = CutBy(from, to);
     return true;
   }
 
@@ -226,6 +232,10 @@ class Network {
   void NextCarries(std::size_t message) { carried_ = static_cast<std::uint32_t>(message); }
   // The next packet belongs to a request with this timeout. It uses TCP on any link.
   void NextIsAwaited(core::Duration timeout) { timeout_of_next_ = timeout; }
+
+  // Returns the culprit that has lost or held up a packet since the last call.
+  Culprit TakeMishap() { return std::exchange(mishap_, Culprit::kNone); }
+  [[nodiscard]] bool has_mishap() const { return mishap_ != Culprit::kNone; }
 
   // Whether Send needs packet sizes, in bytes.
   bool needs_sizes() const { return need_sizes_ > 0; }
@@ -275,8 +285,6 @@ class Network {
   void Remember(std::uint32_t number) { interferences_[number].memory.resize(std::size_t{endpoints_} * endpoints_); }
   // From now on, the interference sees the sizes of packets.
   void WantSizes(std::uint32_t number);
-  // Tells the meter of outages that the interference lets no packet pass.
-  void NoteBlocking(std::uint32_t number) { interferences_[number].blocks = true; }
 
   std::uint32_t endpoints() const { return endpoints_; }
   std::uint32_t members() const { return members_; }
@@ -286,8 +294,9 @@ class Network {
   [[nodiscard]] bool has_cuts() const { return cut_links_ > 0; }
   // Whether the link between them is uncut in both directions.
   bool Linked(std::uint32_t a, std::uint32_t b) const { return !IsCut(a, b) && !IsCut(b, a); }
-  // Whether they are linked, and no interference blocks either direction.
-  [[nodiscard]] bool Carries(std::uint32_t a, std::uint32_t b) const;
+  [[nodiscard]] Culprit CutBy(std::uint32_t from, std::uint32_t to) const {
+    return IsCut(from, to) ? CulpritOfFault(damage_[LinkIndex(from, to)].cut_by) : Culprit::kNone;
+  }
   // Between two members, excluding the delays of faults.
   core::Duration LongestLatency() const;
   // Likewise on this link, with its base latency, as if it joined the most distant regions.
@@ -357,6 +366,7 @@ class Network {
   struct Silence {
     std::uint32_t segment = 0;  // its first number
     core::TrueTime until{};     // when its next repetition would be acknowledged
+    Culprit culprit{};          // that lost it
   };
   // Up to this many endpoints, each link numbers its own packets, so an extra packet on one link does not affect the
   // others. With more endpoints the table would not fit in a cache, so packets are numbered per sender.
@@ -457,6 +467,7 @@ class Network {
   core::Duration longest_short_wait_{};
   std::array<bool, 3> had_long_wait_{};  // by class
   bool has_new_long_wait_ = false;
+  Culprit mishap_{};
 };
 
 }  // namespace sim

@@ -46,6 +46,7 @@ bool Network::WaitsInSilence(std::uint32_t from, std::uint32_t to, core::TrueTim
   timeout_of_next_.reset();
   --counts_.sent;
   fate.is_unlucky = true;
+  mishap_ = silences_.at({from, to}).culprit;
   if (until >= expires) return true;
   unacknowledged_[{from, to, fate.number}] = {
       .size = size, .message = carried_, .expires = expires, .is_kept = true, .was_sent = false};
@@ -89,6 +90,7 @@ Network::Retransmission Network::Retransmit(std::uint32_t from, std::uint32_t to
     next = {Step::kGivenUp};
   } else if (const core::TrueTime until = SilentUntil(from, to); segment.is_kept && until > now) {
     next = {until < segment.expires ? Step::kWaits : Step::kGivenUp, 0, until, true};
+    mishap_ = silences_.at({from, to}).culprit;
   } else {
     next = SendAgain(from, to, number, segment, now, chooser, effects);
   }
@@ -111,7 +113,7 @@ Network::Retransmission Network::SendAgain(std::uint32_t from, std::uint32_t to,
     const core::TrueTime next = now + RetransmissionTimeout(from, to, segment.retries);
     // A single loss does not silence a connection: its sender goes on, and repeats only that segment (RFC 2018).
     if (segment.is_kept && is_repeated)
-      silences_[{from, to}] = {number, next + std::max(2 * LongestLatencyOf(from, to), core::Duration{1})};
+      silences_[{from, to}] = {number, next + std::max(2 * LongestLatencyOf(from, to), core::Duration{1}), mishap_};
     return {segment.is_kept || next < segment.expires ? Step::kWaits : Step::kGivenUp, 0, next, fate.is_unlucky};
   }
   counts_.duplicated -= fate.copies - 1;  // the receiver's TCP discards a second copy

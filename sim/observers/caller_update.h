@@ -26,14 +26,10 @@ struct CallerUpdate {
   std::optional<std::uint64_t> holds{};  // the caller's items from now on, sent or not
   bool waits = false;                    // with `holds`: it has sent some, and has no answer yet
   bool relay = false;                    // it passes on the work of other callers, who no longer wait for it
-  bool pauses = false;                   // with `waits`: it backs off, and asks nobody
-  bool retried = false;                  // it has just asked again
 };
 
 constexpr CallerUpdate CallerUpdateOf(const facts::SpanEmitted&) { return {CallerUpdate::Step::kCreated}; }
-constexpr CallerUpdate CallerUpdateOf(const facts::ExporterLevel& f) {
-  return {.holds = f.held, .waits = f.waits, .pauses = f.pauses, .retried = f.retried};
-}
+constexpr CallerUpdate CallerUpdateOf(const facts::ExporterLevel& f) { return {.holds = f.held, .waits = f.waits}; }
 constexpr CallerUpdate CallerUpdateOf(const facts::SpanConfirmed&) { return {CallerUpdate::Step::kServed}; }
 constexpr CallerUpdate CallerUpdateOf(const facts::SpanDropped& f) {
   if (f.reason == facts::DropReason::kQueueFull) return {};  // it was never exported

@@ -1,7 +1,7 @@
 // Callers: the one place that tracks waiting and served callers. It informs the observers that need to know.
 //
 // Liveness asks whether a calm cluster has stopped. Service asks whether a healthy majority serves its callers during
-// the storm. ServiceMeter gives the figures of availability, and Meter those of work and healing.
+// the storm. Meter gives the figures of work and healing.
 #pragma once
 
 #include <cstdint>
@@ -11,34 +11,28 @@
 #include "sim/observers/liveness.h"
 #include "sim/observers/meter.h"
 #include "sim/observers/service.h"
-#include "sim/observers/service_meter.h"
 
 namespace sim {
 
 struct Callers {
-  Callers(core::Duration threshold, std::uint32_t nodes, std::uint32_t clients)
-      : Callers(OutageRule{threshold}, nodes, clients) {}
-  Callers(OutageRule rule, std::uint32_t nodes, std::uint32_t clients)
-      : first_client(nodes), liveness(nodes, clients), service({}, nodes + clients), outages(rule, nodes + clients) {}
+  Callers(std::uint32_t nodes, std::uint32_t clients)
+      : first_client(nodes), liveness(nodes, clients), service(nodes + clients) {}
 
   std::uint32_t first_client;  // its endpoint
   Liveness liveness;
   Service service;
   std::optional<Meter> meter;  // only if requested
-  ServiceMeter outages;
 
   // A client waits from its first request until it is served or becomes idle, however often it tries.
   void Asked(std::uint32_t client, std::uint64_t sequence, core::TrueTime now) {
     liveness.Asked(client, now);
     service.Wait(true, now, first_client + client);
-    outages.Asked(first_client + client, now);
     if (meter) meter->Asked(first_client + client, sequence, now);
   }
   void Served(std::uint32_t client, core::TrueTime now) {
     liveness.Served(client, now);
     service.Served(now, first_client + client);
     service.Wait(false, now, first_client + client);
-    outages.Served(first_client + client, now);
     if (meter) meter->Served(first_client + client, now);
   }
   void BecomeIdle(std::uint32_t client, core::TrueTime now) {
@@ -52,13 +46,11 @@ struct Callers {
   [[gnu::always_inline]] void Learn(std::uint32_t node, const F& f, core::TrueTime now) {
     liveness.Learn(node, f, now);
     service.Learn(node, f, now);
-    outages.Learn(node, f, now);
     if (meter) meter->Learn(node, f, now);
   }
   void Crashed(std::uint32_t node, core::TrueTime now) {
     liveness.Crashed(node, now);
     service.Crashed(node, now);
-    outages.Left(node);
     if (meter) meter->Crashed(node, now);
   }
 };

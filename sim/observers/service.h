@@ -23,8 +23,7 @@ namespace sim {
 
 class Service {
  public:
-  explicit Service(core::Duration /*released, and without use*/ = {}, std::uint32_t endpoints = 1)
-      : callers_(endpoints) {}
+  explicit Service(std::uint32_t endpoints = 1) : callers_(endpoints) {}
 
   template <class F>
   void Learn(std::uint32_t, const F&, core::TrueTime) {}
@@ -73,7 +72,7 @@ class Service {
   core::Duration OwedBy(core::TrueTime now) const {
     return entitled_waiting_ == 0 ? owed_ : std::max(owed_, now - std::max(owed_since_, owed_from_));
   }
-  // Fills only `waited`; outages.h has the rest.
+  // Fills only `waited`; wait_ledger.h has the rest.
   ServiceReport Measured(core::TrueTime now) const {
     return {.waited = waited_ + (waiting_ > 0 ? now - gap_since_ : core::Duration{})};
   }

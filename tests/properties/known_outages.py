@@ -84,17 +84,22 @@ def pipeline(draw, middle=""):
             f'  tiers {{ name: "agent" nodes: {draw.randint(1, 3)} batch {{}} {exporter} }} {middle} }}\n'), timeout
 
 
+def refusing(kind):
+    """Even one silent node is an outage of the few exporters that wait for it."""
+    return kind if kind == "shutdown" else "crash"
+
+
 def backend_without_quorum(draw):
     protocol, kind, (load, timeout) = draw.choice(CONSENSUS), draw.choice(STOPS), pipeline(draw)
     start = cluster(protocol, 3) + load
-    return Case(start + fault(kind, draw.choice((["all"], ["leader", "follower"]))), start + fault(kind, ["follower"]),
-                "backend", "any", timeout)
+    return Case(start + fault(kind, draw.choice((["all"], ["leader", "follower"]))),
+                start + fault(refusing(kind), ["follower"]), "backend", "any", timeout)
 
 
 def tier_without_nodes(draw):
     kind, (load, timeout) = draw.choice(STOPS), pipeline(draw, 'tiers { name: "gateway" nodes: 2 }')
-    whole, one = (load + fault(kind, [target]) for target in ("tier:gateway", "tier:gateway/any"))
-    return Case(whole, one, "gateway", "any", timeout)
+    return Case(load + fault(kind, ["tier:gateway"]), load + fault(refusing(kind), ["tier:gateway/any"]), "gateway",
+                "any", timeout)
 
 
 MAKERS = (too_few_acks, too_few_voters, reads_at_followers, unconfirmed_reads, backend_without_quorum,
@@ -120,8 +125,13 @@ def check(program, seed, folder):
     broken, twin = (text.replace("TIMES", times) for text in (case.broken, case.twin))
     found = outages_of(program, broken, seed, folder)
     own = found[case.hop, case.requests]
-    error = (max(abs(own[0][0] - begin), abs(own[-1][1] - begin - length),
-                 abs(sum(end - start for start, end in own) - length)) if own else length)
+    back_off = 0 if case.hop == "cluster" else length + 3  # an exporter's pauses begin at 5 s, and at most double
+
+    def excess(lateness):
+        return max(-lateness, lateness - back_off, 0)
+
+    error = (max(abs(own[0][0] - begin), excess(own[-1][1] - begin - length),
+                 excess(sum(end - start for start, end in own) - length)) if own else length)
     problems = []
     is_spared = all(end - start <= ELECTION for kind in case.spared for start, end in found[case.hop, kind])
     if error > case.timeout + ELECTION or not is_spared:

@@ -1,24 +1,27 @@
-"""Delays and outages agree with a separate calculation from the recording, in random scenarios.
+"""Delays, outages and served shares agree with a separate calculation from the recording, in random scenarios.
 
     python3 tests/properties/service.py PROGRAM [--seed N] [--runs N]
 
 The calculation follows docs/reference/figures.md and docs/development/liveness.md, for links without loss.
+A recording does not show when a request meets a stopped node. Where that matters, it gives a lower and an upper bound.
 """
 import argparse
 import json
 import math
 import random
 import re
+import statistics
 import subprocess
 import sys
 import tempfile
-from collections import Counter
+from collections import Counter, defaultdict
 from dataclasses import dataclass
 from pathlib import Path
 
 PROTOCOLS = ("raft", "multi_paxos", "zab", "gossip", "causal_broadcast")
 STORM = 12.0
 ROUNDING = 1e-4  # a recording has microseconds
+LATENCY = 0.0101  # the longest
 REGIONS = ("eu", "ap")
 STAGES = ("acknowledged", "stored", "everywhere")
 
@@ -87,22 +90,22 @@ class Faults:
             window = (fault[1], frozenset(int(name[1:]) for name in fault[3].split()))
             if fault[2] != "continues":
                 (self.open.append if fault[2] == "begins" else self.open.remove)(window)
+            if fault[2] == "ends" and fault[1] in ("crash", "shutdown"):  # a paused node restarts, but says so later
+                self.down -= (window[1] & self.victims("pause")) - self.victims("crash") - self.victims("shutdown")
         elif text.startswith("the fault phase is over"):
             self.open.clear()
         else:
             return False
         return True
 
-    def running(self, nodes):
-        return set(nodes) - self.down - {node for kind, victims in self.open if kind == "pause" for node in victims}
+    def victims(self, wanted):
+        return {node for kind, victims in self.open if kind == wanted for node in victims}
 
-    def reached(self, cluster, region):
-        """The running members on the side of a caller in this region."""
-        nodes = self.running(range(cluster.nodes))
-        for kind, victims in self.open:
-            is_inside = region == "ap" and victims == {cluster.nodes - 1}
-            nodes = nodes if kind != "partition" else nodes & victims if is_inside else nodes - victims
-        return nodes
+    def running(self, nodes):
+        return set(nodes) - self.down - self.victims("pause")
+
+    def standing(self, nodes):
+        return set(nodes) - self.down - self.victims("shutdown")
 
 
 # --- outages ---
@@ -110,26 +113,27 @@ class Faults:
 @dataclass
 class Attempt:
     began: float
+    caller: str
+    receiver: int = -1  # unknown
     kind: str = "any"
     region: str = ""
     ended: float = math.inf
     served: bool = False
-    met_stopped_node: bool = False
+    may_be_detour: bool = False
+    is_detour: bool = False
+
+
+def region_of(cluster, caller):
+    return REGIONS[caller % 2] if cluster.has_regions else ""
 
 
 def requests_in(lines, cluster):
-    attempts, open_by_client, resumed, faults = {}, {}, {}, Faults()
+    attempts, open_by_client = {}, {}
     for time, text in lines:
-        was_running = faults.running(range(cluster.nodes)) | faults.down
-        if faults.read(text):
-            resumed.update(dict.fromkeys(faults.running(range(cluster.nodes)) - was_running, time))
-        elif asks := re.match(r"(c(\d+)#\d+) asks n(\d+)", text):
-            region = REGIONS[int(asks[2]) % 2] if cluster.has_regions else ""
-            attempts[asks[1]] = Attempt(time, "reads" if "Get" in text else "writes", region,
-                                        met_stopped_node=int(asks[3]) not in faults.reached(cluster, region))
+        if asks := re.match(r"(c(\d+)#\d+) asks n(\d+)", text):
+            attempts[asks[1]] = Attempt(time, asks[2], int(asks[3]), "reads" if "Get" in text else "writes",
+                                        region_of(cluster, int(asks[2])))
             open_by_client[asks[2]] = asks[1]
-        elif read := re.match(r"(c\d+#\d+)->n(\d+) Request", text):
-            attempts[read[1]].met_stopped_node |= resumed.get(int(read[2])) == time
         elif late := re.match(r"c(\d+) times out", text):
             attempts[open_by_client.pop(late[1])].ended = time
         elif (reply := re.match(r"n\d+->(c(\d+)#\d+) Reply\{(.)", text)) and open_by_client.get(reply[2]) == reply[1]:
@@ -139,124 +143,104 @@ def requests_in(lines, cluster):
 
 
 def exports_in(lines):
-    """The attempts that have left a collector."""
+    """The attempts of collectors."""
     attempts, open_by_request = [], {}
     for time, text in lines:
         if begun := re.match(r"(n\d+) announces ExportAttempted\{(\d+)", text):
-            attempts.append(open_by_request.setdefault(begun.groups(), Attempt(time)))
+            attempts.append(open_by_request.setdefault(begun.groups(), Attempt(time, begun[1])))
         elif ended := re.match(r"(n\d+) announces AttemptEnded\{(\d+) \S+ (\w+)", text):
             attempt = open_by_request.pop(ended.groups()[:2])
             attempt.ended, attempt.served = time, ended[3] == "Success"
-    return [attempt for attempt in attempts if attempt.ended > attempt.began]
+    return attempts
 
 
-def disabled_periods(lines, cluster, regions, kinds):
-    """The periods in which no caller of these regions reaches a quorum for any of these kinds."""
-    faults, periods, since = Faults(), [], None
+def queries_in(lines, timeout):
+    """Those of the sample."""
+    attempts = {}
+    for time, text in lines:
+        if asked := re.match(r"(n\d+) announces TraceQueried\{\w+ (\d+) n(\d+)\}", text):
+            attempts[asked[1], asked[2]] = Attempt(time, asked[1], int(asked[3]), "reads", ended=time + timeout)
+        elif answer := re.match(r"(n\d+) announces QueryAnswered\{\w+ (\d+) n\d+( has_failed)?", text):
+            attempt = attempts.get((answer[1], answer[2]))
+            if attempt and time < attempt.ended:
+                attempt.ended, attempt.served = time, not answer[3]
+    for attempt in attempts.values():
+        attempt.ended = attempt.ended if attempt.ended <= lines[-1][0] else math.inf
+    return list(attempts.values())
+
+
+def mark_detours(attempts, lines, cluster):
+    """A detour meets a stopped node while enough others run."""
+    faults, states = Faults(), [(0.0, set(range(cluster.nodes)), False)]
     for time, text in lines:
         if faults.read(text):
-            works = any(cluster.has_quorum(faults.reached(cluster, region), kind)
-                        for region in regions for kind in kinds)
-            if works and since is not None:
-                periods.append((since, time))
-            since = None if works else time if since is None else since
-    return periods
+            cuts = any(kind in ("partition", "packet_loss") for kind, _ in faults.open)
+            states.append((time, faults.standing(range(cluster.nodes)), cuts))
+
+    def during(begin, end):
+        return [state for state, later in zip(states, states[1:] + [(math.inf,)])
+                if state[0] <= end and later[0] >= begin]
+
+    for one in attempts:
+        def is_one(standing, one=one):
+            is_down = len(standing) < cluster.nodes if one.receiver < 0 else one.receiver not in standing
+            return is_down and cluster.has_quorum(standing, one.kind)
+        one.may_be_detour = any(is_one(standing) for _, standing, _ in during(one.began, one.ended))
+        one.is_detour = one.receiver >= 0 and all(
+            is_one(standing) and not cuts for _, standing, cuts in during(one.began, one.began + LATENCY))
 
 
-def joined(periods):
-    union = []
-    for begin, end in sorted(periods):
-        if union and begin <= union[-1][1]:
-            union[-1] = (union[-1][0], max(end, union[-1][1]))
-        else:
-            union.append((begin, end))
-    return union
+def counted_since(attempts, is_detour):
+    """For each failure that counts, the time from which it does. A detour counts once its caller fails elsewhere."""
+    counted, pending = {}, defaultdict(list)
+    for one in sorted((one for one in attempts if one.ended < math.inf), key=lambda one: one.ended):
+        pending[one.caller].append(one)
+        if one.served or not is_detour(one):
+            counted.update((id(failed), one.ended) for failed in pending.pop(one.caller) if not one.served)
+    return counted
 
 
-@dataclass
-class Meter:
-    threshold: float
-    end: float
-    changes: list  # when faults acted
-    elections: list
-
-    def series_of(self, failed, until, others):
-        """Splits the failures where nobody asked for long, a fault acted, and another kind was served."""
-        series = [[]]
-        for one in failed:
-            now, before = min(one.ended, until), series[-1]
-            if before:
-                ended, last = min(before[-1].ended, until), max(other.began for other in before)
-                if (one.began - ended > self.threshold and any(last < time <= now for time in self.changes)
-                        and any(ended < time <= now for time in others)):
-                    series.append([])
-            series[-1].append(one)
-        return [[one.began for one in part] for part in series]
-
-    def outages(self, attempts, disabled, shared=(), others=()):
-        outages, since = [], None
-        answers = sorted((one for one in attempts if one.served), key=lambda one: one.ended)
-        for served in answers + [Attempt(self.end, ended=self.end)]:
-            until = served.ended
-            if since is not None:
-                asked = until if served.met_stopped_node else max(served.began, since)
-                failed = [one for one in attempts if one is not served and since <= one.began <= until
-                          and not one.met_stopped_node
-                          and (one.ended <= until and not one.served or until - one.began > self.threshold)]
-                proven = [(max(begin, since), min(end, until)) for begin, end in disabled
-                          if begin < until and end > since]
-                proven += [(asked, until)] + [period for period in shared if since <= period[0] and period[1] <= until]
-                *earlier, last = self.series_of(sorted(failed, key=lambda one: one.ended), until, others)
-                proven += [(min(part), max(part)) for part in earlier if len(part) >= 3]
-                if len(last) >= 3:
-                    proven.append((min(last), until if asked - max(last) <= self.threshold else max(last)))
-                for elected in (time for time in self.elections if since <= time <= until):
-                    known = sorted((one for one in failed if one.ended <= elected), key=lambda one: one.ended)
-                    series = self.series_of(known, elected, others)[-1]
-                    if len(series) >= 3 and not any(max(series) < time <= elected for time in self.changes):
-                        proven.append((min(series), elected))
-                outages += joined(proven)
-            since = until
-        return [(begin, end) for begin, end in outages if end - begin > self.threshold]
-
-    def shares_of(self, periods, attempts, all_attempts):
-        """Each period from the first of the attempts that had failed or waited long when its end was known."""
-        for begin, end in periods:
-            known = min((one.ended for one in all_attempts if one.served and one.ended >= end), default=self.end)
-            since = max((one.ended for one in attempts if one.served and one.ended < known), default=0)
-            starts = [one.began for one in attempts if not one.met_stopped_node
-                      and (since <= one.ended <= known and not one.served
-                           or one.ended >= known and end - one.began > self.threshold)]
-            if starts and min(starts) < end:
-                yield max(begin, min(starts)), end
-
-    def by_kind(self, attempts, lines, cluster, regions):
-        found = {"any": self.outages(attempts, disabled_periods(lines, cluster, regions, ("reads", "writes")))}
-        for kind in ("reads", "writes"):
-            own = [one for one in attempts if one.kind == kind]
-            found[kind] = self.outages(
-                own, disabled_periods(lines, cluster, regions, (kind,)),
-                list(self.shares_of(found["any"], own, attempts)),
-                [one.ended for one in attempts if one.served and one.kind != kind])
-        return found
-
-
-def meter_of(report, lines):
-    faults = Faults()
-    return Meter(int(report["service"]["threshold_ns"]) / 1e9, int(report["simulated_ns"]) / 1e9,
-                 [time for time, text in lines if faults.read(text)],
-                 [time for time, text in lines if "announces LeaderElected" in text])
+def outages_of(own, attempts, is_detour, threshold, end):
+    counted, outages = counted_since(attempts, is_detour), []
+    first_answer = min(one.ended for one in attempts if one.served)
+    answers = sorted(one.ended for one in own if one.served)
+    last_try = max((min(one.ended, end) for one in own if one.ended >= end or id(one) in counted), default=0)
+    for since, until in zip([first_answer, *answers], [*answers, last_try]):
+        if until - since > threshold:
+            begin = min((one.began for one in own if since <= one.began <= until
+                         and (counted.get(id(one), math.inf) <= until or one.ended >= until and not is_detour(one))),
+                        default=until)
+            outages += [(begin, until)] if until - begin > threshold else []
+    return outages, sum(id(one) in counted and one.began >= first_answer for one in own)
 
 
 def in_storm(outages):
     return sum(min(end, STORM) - min(begin, STORM) for begin, end in outages)
 
 
-def expect_outages(level, outages):
+def check_group(level, own, attempts, report):
+    """Returns the told outages, and whether the recording leaves no doubt about them."""
+    limits = int(report["service"]["threshold_ns"]) / 1e9, int(report["simulated_ns"]) / 1e9
+    least, fewest = outages_of(own, attempts, lambda one: one.may_be_detour, *limits)
+    most, failures = outages_of(own, attempts, lambda one: one.is_detour, *limits)
     told = [(int(one["from_ns"]) / 1e9, int(one["until_ns"]) / 1e9) for one in level["outages"]]
-    assert len(told) == len(outages), (level, outages)
-    assert all(math.dist(one, other) < ROUNDING for one, other in zip(told, outages)), (level, outages)
-    assert abs(int(level["available_ppm"]) / 1e6 - (1 - in_storm(outages) / STORM)) < ROUNDING, (level, outages)
+    unserved = (1 - int(level["available_ppm"]) / 1e6) * STORM
+    assert in_storm(least) - ROUNDING <= unserved <= in_storm(most) + ROUNDING, (level, least, most)
+    assert int(level["served"]) == sum(one.served for one in own), level
+    assert level["first_hop"] is False or fewest <= int(level["failed"]) <= failures, (level, fewest, failures)
+    if least == most:
+        assert len(told) == len(most), (level, most)
+        assert all(math.dist(one, other) < ROUNDING for one, other in zip(told, most)), (level, most)
+    return told, least == most
+
+
+def check_waits(report, delays):
+    """The steps of the longest wait add up to it, and so do the means of the slowest hundredth."""
+    slowest = sorted(delays)[-math.ceil(len(delays) / 100):] or [0]
+    steps = sum(int(step["length_ns"]) for step in report.get("longest_wait", [])) / 1e9
+    means = sum(int(reason["mean_ns"]) for reason in report["slowest"]) / 1e9
+    assert abs(steps - slowest[-1]) < ROUNDING, (report.get("longest_wait"), slowest[-1])
+    assert abs(means - statistics.mean(slowest)) <= 0.02 * means + ROUNDING, (report["slowest"], slowest)
 
 
 def with_clients(draw):
@@ -266,20 +250,21 @@ def with_clients(draw):
                         ("any", "majority", "all"))
 
     def check(report, lines):
-        meter, attempts = meter_of(report, lines), requests_in(lines, cluster)
-        found = meter.by_kind(attempts, lines, cluster, REGIONS if cluster.has_regions else ("",))
-        levels = {level.get("region", level["requests"]): level for level in report["services"]}
-        for kind, outages in found.items():
-            expect_outages(levels[kind], outages)
+        attempts, seen, found = requests_in(lines, cluster), Counter(), {}
+        mark_detours(attempts, lines, cluster)
+        check_waits(report, [one.ended - one.began for one in attempts if one.ended < math.inf])
+        for level in report["services"]:
+            kind, region = level["requests"], level.get("region", "")
+            own = [one for one in attempts if kind in ("any", one.kind) and region in ("", one.region)]
+            found[kind, region], is_exact = check_group(level, own, attempts, report)
+            seen["exact_outages" if is_exact else "bounded_outages"] += len(found[kind, region])
+        assert len(found) == (9 if cluster.has_regions else 3), found
         service = {name: int(value) / 1e9 for name, value in report["service"].items()}
         assert abs(service["unserved_ns"] - max(map(in_storm, found.values()))) < ROUNDING, found
         longest = max((end - begin for outages in found.values() for begin, end in outages), default=0)
         assert abs(service["longest_outage_ns"] - longest) < ROUNDING, found
-        seen = Counter(outages=len(found["any"]), of_writes_alone=len(set(found["writes"]) - set(found["reads"])))
-        for region in REGIONS if cluster.has_regions else ():
-            own = meter.by_kind([one for one in attempts if one.region == region], lines, cluster, (region,))
-            expect_outages(levels[region], max(own.values(), key=lambda outages: round(in_storm(outages), 7)))
-            seen["of_a_region_alone"] += in_storm(own["any"]) > in_storm(found["any"])
+        seen["of_writes_alone"] += in_storm(found["writes", ""]) > in_storm(found["reads", ""]) + 1
+        seen["of_a_region_alone"] += in_storm(found.get(("any", "ap"), [])) > in_storm(found["any", ""]) + 1
         return seen
 
     return cluster.text + text, check
@@ -293,11 +278,31 @@ def with_a_later_hop(draw):
 
     def check(report, lines):
         level, = (level for level in report["services"] if level["hop"] == "backend" and "region" not in level)
-        outages = meter_of(report, lines).outages(exports_in(lines), disabled_periods(lines, cluster, ("",), ("any",)))
-        expect_outages(level, outages)
+        attempts = exports_in(lines)
+        mark_detours(attempts, lines, cluster)
+        outages, _ = check_group(level, attempts, attempts, report)
         return Counter(of_a_later_hop=len(outages)) + check_delays(report, lines, cluster, range(cluster.nodes))
 
     return cluster.text + text.replace('name: "gateway"', 'name: "gateway" nodes: 1'), check
+
+
+def with_readers(draw):
+    cluster = draw_cluster(draw)
+    if draw.random() < 0.5:
+        cluster = Cluster("ring", 5, has_regions=False, text='cluster { protocol: "ring" nodes: 5 }\n')
+    cluster.reads_locally = True
+    text = ('traces { generated { services: 2 every: "300ms" } exporter { schedule_delay: "200ms" }\n'
+            '  readers { timeout: "2s" } }\n'
+            + draw_faults(draw, cluster, ("crash", "pause", "partition"), ("any", "majority", "all")))
+
+    def check(report, lines):
+        level, = (level for level in report["services"] if level["requests"] == "queries" and "region" not in level)
+        attempts = queries_in(lines, 2)
+        mark_detours(attempts, lines, cluster)
+        outages, _ = check_group(level, attempts, attempts, report)
+        return Counter(of_queries=len(outages))
+
+    return cluster.text + text, check
 
 
 # --- delays ---
@@ -360,6 +365,7 @@ def check_delays(report, lines, cluster, replicas):
                 reached.get(stage, math.inf) for span, (node, reached) in spans.items()
                 if region in ("", REGIONS[(node - first_application) % 2])
                 and (stage == "acknowledged" or span not in sampled_out)])
+    check_waits(report, [reached["stored"] for _, reached in spans.values() if "stored" in reached])
     never = sum("stored" not in reached for _, reached in spans.values()) - len(sampled_out)
     return Counter(spans=len(spans), never_stored=never, sampled_out=len(sampled_out))
 
@@ -375,11 +381,21 @@ def with_spans(draw):
             + draw_faults(draw, cluster, ("crash", "pause", "partition", "packet_loss", "shutdown"),
                           ("any", "all", "application", "tier:gateway/any" if tiers else "majority")))
     replicas = range(cluster.nodes, cluster.nodes + 2) if "store" in tiers else range(cluster.nodes)
-    return cluster.text + text, lambda report, lines: check_delays(report, lines, cluster, replicas)
+
+    def check(report, lines):
+        def steps_with(fact):
+            return len({(time, words.split()[0]) for time, words in lines if re.search(fact, words)})
+        exports = report["services"][0]
+        assert int(exports["served"]) == steps_with("announces SpanConfirmed"), exports
+        given_up = steps_with(r"announces SpanDropped\{\w+ GaveUp")
+        assert given_up <= int(exports["failed"]) <= given_up + steps_with(r"SpanDropped\{\w+ Shutdown"), exports
+        return check_delays(report, lines, cluster, replicas) + Counter(given_up=given_up)
+
+    return cluster.text + text, check
 
 
 def check_run(program, seed, folder):
-    text, check = (with_clients, with_spans, with_a_later_hop)[seed % 3](random.Random(seed))
+    text, check = (with_clients, with_spans, with_a_later_hop, with_readers)[seed % 4](random.Random(seed))
     (folder / "s.txtpb").write_text(text)
     done = subprocess.run([program, "run", "s.txtpb", "--seed", str(seed), "--format", "json", "--recording", "r.txt"],
                           cwd=folder, capture_output=True, text=True)
@@ -396,14 +412,15 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("program", type=Path)
     parser.add_argument("--seed", type=int, default=random.randrange(10**9))
-    parser.add_argument("--runs", type=int, default=150)
+    parser.add_argument("--runs", type=int, default=200)
     options = parser.parse_args()
     seen = Counter()
     with tempfile.TemporaryDirectory() as folder:
         for seed in range(options.seed, options.seed + options.runs):
             seen += check_run(options.program.resolve(), seed, Path(folder))
     print(dict(seen))
-    missing = {"outages", "of_writes_alone", "of_a_region_alone", "of_a_later_hop", "never_stored", "sampled_out"}
+    missing = {"exact_outages", "of_writes_alone", "of_a_region_alone", "of_a_later_hop", "of_queries", "given_up",
+               "never_stored", "sampled_out"}
     sys.exit(f"no run had: {missing - seen.keys()}" if missing - seen.keys() else 0)
 
 

@@ -11,7 +11,7 @@ using core::TrueTime;
 
 // n0 is the cluster, n1 a collector before it, and n2 an application. There is one client.
 Callers Measured() {
-  Callers callers(1s, 3, 1);
+  Callers callers(3, 1);
   callers.meter.emplace(1s, 1, 3, 1);
   return callers;
 }

@@ -12,7 +12,7 @@ using namespace std::chrono_literals;
 using core::TrueTime;
 
 TEST(Service, AGapIsTimeWithAPendingRequestAndNoReply) {
-  Service service(100ms);
+  Service service;
   service.Wait(true, TrueTime{1s});
   service.Served(TrueTime{1050ms});
   service.Served(TrueTime{3050ms});
@@ -22,7 +22,7 @@ TEST(Service, AGapIsTimeWithAPendingRequestAndNoReply) {
 }
 
 TEST(Service, AnOngoingGapCounts) {
-  Service service(100ms);
+  Service service;
   service.Wait(true, TrueTime{1s});
   EXPECT_EQ(service.OwedBy(TrueTime{4s}), 3s);
   EXPECT_EQ(service.Measured(TrueTime{4s}).waited, 3s);
@@ -39,7 +39,7 @@ TEST(Service, AGapIsExcusedWithoutAHealthyMajority) {
 }
 
 TEST(Service, AClientCutOffFromTheMajorityIsIgnored) {
-  Service service(100ms, 2);
+  Service service(2);
   service.Disturbed(true, TrueTime{1s}, {1});
   service.Wait(true, TrueTime{1s}, 1);
   EXPECT_EQ(service.OwedBy(TrueTime{10s}), 0s);
@@ -59,7 +59,7 @@ TEST(Service, EachFaultRestartsTheRecoveryTimeout) {
 }
 
 TEST(Service, ApplicationsWaitForTheAnswersToTheirExports) {
-  Service service(100ms, 7);
+  Service service(7);
   service.Learn(5, facts::ExporterLevel{10, false}, TrueTime{1s});
   EXPECT_EQ(service.OwedBy(TrueTime{2s}), 0s) << "the exporter's batch is not full";
   service.Learn(5, facts::ExporterLevel{10, true}, TrueTime{2s});

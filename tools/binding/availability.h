@@ -2,15 +2,12 @@
 // counts the requests of all. So the invariant gets those counts after the run, which costs other runs nothing.
 #pragma once
 
-#include <cstdint>
 #include <string_view>
 #include <variant>
-#include <vector>
 
 #include "absl/status/status.h"
+#include "invariants/invariant.h"
 #include "protocols/core/facts.h"
-#include "protocols/core/facts/account_facts.h"
-#include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 #include "sim/report.h"
@@ -23,21 +20,18 @@ inline constexpr std::string_view kSpanDelay = "span-delay";
 
 // Whether the invariant limits the share of the storm in which there are outages.
 bool LimitsOutages(std::string_view invariant);
-// The service whose outages that invariant judges. Null: the run has none.
+// The group whose outages or failures that invariant judges. Null: the run has none.
 const sim::ServiceLevel* JudgedService(std::string_view invariant, const sim::Report& report);
 
 // False also for nodes without a `Request`, although their clients count timeouts.
 bool TakesRequests(const sim::Report& report);
 
-// Without those whose timeout a lost packet explains (sim/observers/outages.h).
-std::uint64_t EndedRequests(const sim::Report& report);
+// Of the groups of the first hop, the one with the least share of its work served.
+const sim::ServiceLevel& LeastServed(const sim::ServiceLevels& levels);
 
-// The limit and the shares of the storm, without counts of operations. The report must have `levels`.
-facts::SuccessesCounted TimesOfService(const sim::Plan& plan, const sim::Report& report);
-// Gives `counted` the operations of the kind that failed most often, if the clients read and write.
-void CountWorstKind(const sim::ServiceLevels& levels, facts::SuccessesCounted& counted);
-// The hops after the first, beginning with the worst.
-std::vector<facts::HopMeasured> LaterHopsOf(const sim::Plan& plan, const sim::ServiceLevels& levels);
+// These give the invariant of a limit the figures of its worst groups.
+void TellFirstHop(const sim::Plan& plan, const sim::ServiceLevels& levels, invariants::Story& story);
+void TellLaterHops(const sim::Plan& plan, const sim::ServiceLevels& levels, invariants::Story& story);
 
 // An observer of a run whose plan has the limit.
 class AvailabilityJudge {

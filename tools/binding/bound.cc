@@ -65,7 +65,7 @@ std::shared_ptr<sim::Plan> PlanOf(const Job& job, const Cluster& cluster, core::
   plan->unreplicated = cluster.unreplicated;
   plan->patience = recovery_timeout;
   plan->needs = cluster.needs;
-  // An operator's change may lower a quorum. The callers' attempts then show each outage.
+  // An operator's change may lower a quorum.
   if (!sim::Revisions(*plan).empty()) {
     plan->needs.write_quorum.nodes = 1;
     plan->needs.read_quorum = {};
@@ -259,7 +259,11 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
 
 void FinishTimer(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
                  const CollectorsRun& run) {
-  if (run.timer != nullptr) run.timer->Finish(tally.LostSpans(logs.ledger()), logs.ledger().index(), now, *run.timed);
+  if (run.timer == nullptr) return;
+  if (logs.answers() != nullptr && run.plan->needs.answers)
+    run.timer->CountUnreturned(logs.answers()->NeverReturned(), logs.answers()->Unknown());
+  run.timer->Finish(tally.LostSpans(logs.ledger()), logs.ledger().index(), now, *run.timed);
+  if (run.waits != nullptr) run.waits->Finish(logs.ledger().index(), *run.timed);
 }
 
 void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run) {
@@ -290,6 +294,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   const Cluster cluster = world.config.cluster(*job.plan);
   const auto plan = PlanOf(job, cluster, world.config.patience(*job.plan));
   CompleteReaders(*plan);
+  if (absl::Status status = CheckLimitOnDelays(*plan); !status.ok()) return status;
   if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
   plan->ask_again = collector::AskAgain(job.traffic->exporter);
   plan->exports = ExportTimesOf(*job.traffic);
@@ -333,13 +338,18 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
     run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
     run.supplied = core::internal::kTagsOf<core::JoinVariants<witness::Supplied, Bounds>>;
   }
-  SpanTimer timer(*plan, TimedBackendOf(*job.traffic, *plan), job.extras.service_observer);
+  const SpanTimer::Backend backend = TimedBackendOf(*job.traffic, *plan);
+  SpanWaits waits(*plan, backend.destination, job.extras.told_span);
+  SpanTimer timer(*plan, backend, job.extras.service_observer, &waits);
   run.timer = &timer;
+  run.options.extras.export_observer = run.waits = &waits;
   sim::ServiceLevels timed;
   run.timed = &timed;
   sim::Report report = world.play(run);
   report.levels->delays = std::move(timed.delays);
   report.levels->late_spans = timed.late_spans;
+  report.levels->waits = std::move(timed.waits);
+  report.levels->told_wait = std::move(timed.told_wait);
   report.levels->queries = std::move(timed.queries);
   if (!plan->readers) report.announced.resize(report.announced.size() - std::variant_size_v<facts::OfReaders>);
   if (plan->protocol == scenarios::kPlainBackend) report.levels->stored_bytes.reset();  // its store is not simulated

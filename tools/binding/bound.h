@@ -92,6 +92,7 @@ struct CollectorsRun : PreparedRun {
   witness::Witness* witness = nullptr;
   std::optional<sim::SpanCounts>* spans_after_loss = nullptr;  // filled by CountSpans; see span_account.h
   SpanTimer* timer = nullptr;
+  SpanWaits* waits = nullptr;
   sim::ServiceLevels* timed = nullptr;            // with a timer, filled by FinishTimer
   std::shared_ptr<collector::Reading> reading{};  // null: there are no readers
   TraceAudit* audit = nullptr;

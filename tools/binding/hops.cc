@@ -29,7 +29,8 @@ void AddSenders(const tiers::Tier& tier, std::vector<sim::HopPlan>& hops) {
     const auto hop = std::ranges::find(hops, exporter.receivers.first, &sim::HopPlan::first);
     CHECK(hop != hops.end());
     const std::uint32_t queues = exporter.resolver ? exporter.receivers.count / exporter.regions : 1;
-    hop->senders.push_back({tier.nodes.first, tier.nodes.count, place, queues});
+    hop->senders.push_back({tier.nodes.first, tier.nodes.count, place, queues, exporter.resolver.has_value()});
+    hop->pins_callers |= exporter.resolver.has_value();
   }
 }
 
@@ -44,6 +45,7 @@ std::vector<sim::HopPlan> HopsOf(const collector::Traffic& traffic, const sim::P
       hops.push_back({tier.name, tier.nodes.first, tier.nodes.count, hops::QuorumOf(tier), tier.regions > 1});
     hops.push_back(backend);
     for (const collector::tiers::Tier& tier : topology->tiers) hops::AddSenders(tier, hops);
+    hops.front().pins_callers = traffic.exporter.one_endpoint && !traffic.tiers.has_service;
     if (hops.back().senders.empty()) hops.pop_back();
   } else {
     hops.push_back(backend);

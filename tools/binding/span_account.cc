@@ -31,7 +31,7 @@ facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& l
           .required_per_billion = plan.delay_share.parts_per_billion,
           .limit = *plan.max_delay,
           .stage = late.stage == sim::SpanStage::kEverywhere ? "stored everywhere" : std::string_view(plan.delay_until),
-          .never = delays.never() - late.pending,
+          .never = delays.never() - std::min(late.pending, delays.never()) + late.vanished,
           .longest = delays.LongestEnded()};
 }
 
@@ -82,6 +82,14 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
   if (backend.sampled_out > 0) report.spans->dropped["sampled_out"] = backend.sampled_out;
 }
 
+absl::Status CheckLimitOnDelays(const sim::Plan& plan) {
+  const bool needs_copies = plan.max_delay && plan.delay_until == sim::kSpanStageNames.back();
+  if (!needs_copies || !plan.needs.answers || plan.model_edition < sim::kEditionOfWaits) return absl::OkStatus();
+  return absl::InvalidArgumentError("expect.delay_until: only answers show which nodes of " + plan.protocol +
+                                    " have a span. Use \"stored\", and limit the time until answers are whole with "
+                                    "traces.readers.promise");
+}
+
 void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
   const auto judge = [&](std::string_view invariant, const auto& fact, std::optional<core::Fingerprint> subject) {
     const auto tell = [&](invariants::Story& story) {
@@ -91,19 +99,14 @@ void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report) {
     if (report.violation && report.violation->monitor == invariant) report.violation->details.span = subject;
   };
   const sim::SpanCounts& spans = *report.spans;
-  // An exporter retries, so a failed attempt is no failed operation. Only the time counts.
-  if (plan.availability && report.service) {
-    facts::SuccessesCounted counted = TimesOfService(plan, report);
-    counted.succeeded = counted.ended = spans.acknowledged;
-    judge("availability", counted, std::nullopt);
-  }
-  if (plan.downstream_availability) {
+  const auto judge_hops = [&](std::string_view invariant, auto tell_hops) {
     const auto tell = [&](invariants::Story& story) {
-      if (!HasRunToItsEnd(plan, report)) return;
-      for (const facts::HopMeasured& hop : LaterHopsOf(plan, *report.levels)) story(core::Number(facts::kNobody), hop);
+      if (HasRunToItsEnd(plan, report)) tell_hops(plan, *report.levels, story);
     };
-    JudgeAfterRun(kDownstreamAvailability, plan, tell, report);
-  }
+    JudgeAfterRun(invariant, plan, tell, report);
+  };
+  if (plan.availability && report.service) judge_hops(kAvailability, TellFirstHop);
+  if (plan.downstream_availability) judge_hops(kDownstreamAvailability, TellLaterHops);
   if (const std::optional<sim::LateSpans>& late = report.levels->late_spans)
     judge(kSpanDelay, DelaysOf(plan, *report.levels), late->latest);
   if (HasLossesToJudge(plan, report)) {

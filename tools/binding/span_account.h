@@ -3,6 +3,7 @@
 
 #include <optional>
 
+#include "absl/status/status.h"
 #include "sim/plan.h"
 #include "sim/report.h"
 
@@ -15,5 +16,8 @@ void CountLossesOfCluster(const sim::Plan& plan, std::optional<sim::SpanCounts> 
 void ReportTiers(const sim::TierCounts& counts, sim::Report& report);
 // expect.max_partial_traces, expect.max_duplicated, expect.max_delay and expect.downstream_availability.
 void JudgeLimitsOnSpans(const sim::Plan& plan, sim::Report& report);
+
+// A hidden store does not show when a span is everywhere.
+absl::Status CheckLimitOnDelays(const sim::Plan& plan);
 
 }  // namespace tools

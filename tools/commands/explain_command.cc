@@ -126,7 +126,8 @@ int ExplainCommand(const ExplainOptions& options) {
                  .steps = lists_steps || options.output.json,
                  .in_words = !options.output.json,
                  .odds_up_to_events = options.odds_of_programs ? UINT64_MAX : kOddsUpToEvents,
-                 .before_odds = tell};
+                 .before_odds = tell,
+                 .tells_slowest = true};
   absl::StatusOr<Explanation> explanation = Explain(experiment, run->seed, how);
   if (absl::IsFailedPrecondition(explanation.status()) && !run->recorded_violation.empty()) {
     if (const auto other = NearbyViolatingSeed(experiment, run->seed, run->recorded_violation, &StopRequested()))
@@ -216,7 +217,7 @@ void DescribeExplain(Command& command) {
   command.SetFooter(
       "The story follows the subject of the violation: a span, a key, a vote or a lock. The odds show when the\n"
       "violation became likely and inevitable. Small causes are easier to read, so shrink first.\n"
-      "A run that holds can be explained too.\n"
+      "Of a run that holds, it tells the first lost span, or else the slowest span or request.\n"
       "Exit status: 0 explained; 1 the seed file no longer violates any invariant.\n"
       "Examples:\n"
       "  faultline shrink found.seed -o small.seed\n"

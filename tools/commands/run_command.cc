@@ -51,6 +51,7 @@
 #include "tools/views/span_report.h"
 #include "tools/views/story_text.h"
 #include "tools/views/terminal.h"
+#include "tools/views/wait_report.h"
 #include "tools/views/waterfall_text.h"
 
 namespace tools {
@@ -293,6 +294,7 @@ std::string RunSession::StoryOfProtocols() const {
   const absl::StatusOr<Explanation> told = Explain(
       experiment_, kept_->seed, {.runs = 0, .steps = false, .in_words = true, .seeks_causes = false, .effects = false});
   if (!told.ok() || !told->story) return "";
+  if (told->tells_wait) return ToldWaitText(told->report);
   if (!fits_screen()) return StoryText(*told->story, told->story->most_explained, style_);
   const std::string above = BriefRunText(plan_, *kept_, style_) + ViolationText(plan_, *kept_, {}, style_);
   const std::ptrdiff_t room = kScreenRows - kRowsAround - std::ranges::count(ForScreen(above), '\n');

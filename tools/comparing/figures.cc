@@ -106,12 +106,17 @@ Value NotArrived(Of of) {
 Value Available(Of of) { return If(of.service->storm_microseconds > 0, of.service->Available()); }
 Value LongestOutage(Of of) { return If(of.service->storm_microseconds > 0, of.service->longest.length()); }
 
-Value LeastAvailable(Of of) {
-  const std::optional<ServiceTotal>& hop = of.levels.first_hop;
-  return hop ? If(hop->storm_microseconds > 0, hop->LeastAvailable()) : std::nullopt;
+Value LeastServed(Of of) {
+  Value least;
+  for (const ServiceTotal& group : of.levels.services) {
+    const Value share =
+        group.is_first ? Ratio(group.answered, group.answered + group.given_up, kMillion) : std::nullopt;
+    if (share) least = std::min(least.value_or(kMillion), *share);
+  }
+  return least;
 }
 
-// The first hop's total follows the worst kind of request, so it has no latency of its own.
+// The first hop's total follows the worst group, so it has no latency of its own.
 template <std::uint32_t kPercent>
 Value Latency(Of of) {
   const bool is_whole = of.service == &*of.levels.first_hop && !of.levels.services.empty();
@@ -359,6 +364,16 @@ constexpr Figure kFigures[] = {
      "",
      kServices,
      {"latency of requests", "all", "longest"}},
+    {"slowest_wait_ns",
+     "wait of the slowest 1 %",
+     kTime,
+     kHigher,
+     kSymptom,
+     kRow,
+     [](Of of) { return Value(of.count); },
+     "",
+     kWaitStates,
+     {"wait of the slowest 1 %", "", "mean"}},
     {"side_answered_ppm",
      "requests answered in time",
      kShare,
@@ -393,9 +408,7 @@ constexpr Figure kFigures[] = {
      {"answered in time", "", "writes"}},
 
     // Requests.
-    {"availability_ppm", "requests served", kShare, kLower, kFelt, kRow,
-     [](Of of) { return Ratio(of.levels.served, of.levels.ended, kMillion); }},
-    {"least_available_ppm", "available, worst case", kShare, kLower, kFelt, kRow, &LeastAvailable},
+    {"availability_ppm", "requests served", kShare, kLower, kFelt, kRow, &LeastServed},
     {"stale_reads",
      "stale reads",
      kCount,
@@ -605,6 +618,10 @@ constexpr Figure kFigures[] = {
      "announced.ExpiryProposed"},
     {"elections", "elections", kCount, kHigher, kSymptom, kRow, &Announced<facts::LeaderElected>,
      "announced.LeaderElected"},
+    {"longest_without_leader_ns", "longest time without a leader", kTime, kHigher, kSymptom, kRow,
+     [](Of of) { return Field(of.levels.without_leader, &sim::WithoutLeader::longest); }},
+    {"without_leader_ns", "total time without a leader", kTime, kHigher, kSymptom, kDetail,
+     [](Of of) { return Field(of.levels.without_leader, &sim::WithoutLeader::total); }},
 
     // Costs.
     {"bytes_between_regions",
@@ -701,6 +718,7 @@ std::string ScopeOf(const ServiceTotal& service) {
   std::string scope = service.is_first ? "" : "hop:" + service.hop;
   const auto add = [&scope](const std::string& part) { absl::StrAppend(&scope, scope.empty() ? "" : ".", part); };
   if (!service.region.empty()) add("region:" + service.region);
+  if (!service.receiver.empty()) add("at:" + service.receiver);
   if (service.kind != sim::RequestKind::kAny)
     add(std::string(sim::kRequestKindNames[static_cast<std::size_t>(service.kind)]));
   return scope;
@@ -728,6 +746,8 @@ class Reader {
         return ReadSides();
       case kCauses:
         return ReadCauses();
+      case kWaitStates:
+        return ReadWaitStates();
       case kDestinations:
         return ReadDestinations();
     }
@@ -780,6 +800,20 @@ class Reader {
     for (const sim::DestinationCounts& at : OtherDestinations()) read(at.lost, ".for:" + at.name);
   }
 
+  void ReadWaitStates() {
+    std::array<std::uint64_t, sim::kWaitStateNames.size()> times{};
+    std::uint64_t sum = 0;
+    for (const auto& [reason, time] : of_.levels.waits.OfSlowest()) {
+      times[static_cast<std::size_t>(reason.state)] += time.count();
+      sum += time.count();
+    }
+    for (std::size_t state = 0; state < times.size() && sum > 0; ++state) {
+      of_.count = times[state];
+      Read(std::string(sim::kWaitStateNames[state]));
+      readings_.back().is_minor = 10 * times[state] < sum;
+    }
+  }
+
   void ReadDestinations() {
     for (const sim::DestinationCounts& at : OtherDestinations()) {
       of_.count = at.stored;
@@ -804,7 +838,20 @@ std::span<const Figure> Figures() { return figures::kFigures; }
 
 std::string Reading::Key() const { return std::string(figure->name) + (scope.empty() ? "" : ".") + scope; }
 
+std::string_view WordsOf(sim::WaitState state) {
+  constexpr std::array<std::string_view, sim::kWaitStateNames.size()> kWords{
+      "in a batch",  "held for its trace", "in a queue",       "on the network", "until a timeout",
+      "of back-off", "at a paused node",   "without a leader", "at the receiver"};
+  return kWords[static_cast<std::size_t>(state)];
+}
+
 std::string Reading::ScopeWords() const {
+  if (figure->scopes == Figure::Scopes::kWaitStates) {
+    const auto state =
+        static_cast<sim::WaitState>(std::ranges::find(sim::kWaitStateNames, scope) - sim::kWaitStateNames.begin());
+    if (state <= sim::WaitState::kReceiver)
+      return state == sim::WaitState::kBackOff ? "backing off" : std::string(WordsOf(state));
+  }
   if (figure->scopes == Figure::Scopes::kSides && scope.starts_with("side:")) return scope.substr(5) + "'s side";
   return absl::StrReplaceAll(scope, {{"hop:", "hop to "}, {".for:", ", for "}, {":", " "}, {".", ": "}});
 }
@@ -833,13 +880,14 @@ std::vector<Reading> ReadingsOf(const sim::Report& report) {
   return ReadingsOf(summary);
 }
 
-// A cause of loss has no reading in the runs without it, so its readings cannot be paired.
+// A cause of loss has no reading in the runs without it, so its readings cannot be paired. The reasons of delays
+// would only repeat a change of the delays.
 std::vector<Reading> ReadingsWithoutCounter(const sim::Report& report) {
   Summary summary;
   summary.AddAmounts(report);
   std::vector<Reading> readings;
   for (const Figure& figure : Figures()) {
-    if (figure.scopes == Figure::Scopes::kCauses) continue;
+    if (figure.scopes == Figure::Scopes::kCauses || figure.scopes == Figure::Scopes::kWaitStates) continue;
     if (figure.counter.empty() || figure.scopes != Figure::Scopes::kNone)
       figures::Reader(figure, {summary, summary.levels}, readings).ReadAll();
   }

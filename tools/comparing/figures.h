@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "sim/delays.h"
+#include "sim/waits.h"
 #include "tools/experiments/summary.h"
 
 namespace tools {
@@ -40,9 +41,10 @@ struct Figure {  // NOLINT(clang-analyzer-optin.performance.Padding): in the ord
   enum class Scopes : std::uint8_t {
     kNone,
     kRegions,       // all spans, and those of each region's applications
-    kServices,      // the first hop, its kinds of request and regions, and each later hop
+    kServices,      // the first hop, its groups, and each later hop
     kSides,         // only each side of partitions
     kCauses,        // only each place and reason of a loss
+    kWaitStates,    // only each state in which the slowest hundredth waited
     kDestinations,  // only each destination of tiers besides the backend
   };
   // A table puts the figures with one heading and row side by side.
@@ -78,6 +80,7 @@ struct Reading {
   std::uint64_t value = 0;
   bool is_pending = false;  // with kNever: the run ended, and the spans were not lost
   bool is_lower_bound = false;
+  bool is_minor = false;  // less than a tenth of the sum of its scopes
 
   [[nodiscard]] std::string Key() const;
   [[nodiscard]] std::string Label() const;       // "longest outage (region ap)"
@@ -86,6 +89,9 @@ struct Reading {
   // It is not the best value that the figure can have.
   [[nodiscard]] bool ShowsHarm() const;
 };
+
+// "until a timeout"
+std::string_view WordsOf(sim::WaitState state);
 
 // All readings that apply, in the order of the list. Only `compare` has `measures`.
 std::vector<Reading> ReadingsOf(const Summary& summary, const Measures* measures = nullptr);

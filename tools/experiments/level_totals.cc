@@ -37,30 +37,34 @@ template <class Service>
 void AddTimes(const Service& service, sim::Outage longest, ServiceTotal& total) {
   total.storm_microseconds += Microseconds(service.storm);
   total.outage_microseconds += Microseconds(service.unserved);
-  total.unknown_microseconds += Microseconds(service.unknown);
   if (longest.length() > total.longest.length()) total.longest = longest;
 }
 
-// The first hop counts as one, whichever receivers a swarm drew for it.
 ServiceTotal& TotalOf(const sim::ServiceLevel& level, std::vector<ServiceTotal>& totals) {
-  auto total = std::ranges::find_if(totals, [&](const ServiceTotal& other) {
-    return other.is_first == level.is_first && (level.is_first || other.hop == level.hop) && other.kind == level.kind &&
-           other.region == level.region;
-  });
+  auto total = std::ranges::find_if(
+      totals, [&](const ServiceTotal& other) { return other.Contains(level) && level.Contains(other); });
   if (total != totals.end()) return *total;
-  return totals.emplace_back(ServiceTotal{level.hop, level.is_first, level.kind, level.region});
+  return totals.emplace_back(ServiceTotal{level});
 }
 
 void AddServices(const sim::Report& report, LevelTotals& totals) {
   const sim::ServiceReport& service = *report.service;
-  AddTimes(service, {service.longest_from, service.longest_from + service.longest},
-           totals.first_hop ? *totals.first_hop : totals.first_hop.emplace());
+  ServiceTotal& first_hop = totals.first_hop ? *totals.first_hop : totals.first_hop.emplace();
   totals.waited_microseconds += Microseconds(service.waited);
+  if (report.levels && !report.levels->services.empty() && !report.levels->services.front().is_measured()) return;
+  AddTimes(service, {service.longest_from, service.longest_from + service.longest}, first_hop);
   if (!report.levels) return;
   for (const sim::ServiceLevel& level : report.levels->services) {
     ServiceTotal& total = TotalOf(level, totals.services);
     AddTimes(level, level.Longest(), total);
+    total.answered += level.answered;
+    total.given_up += level.given_up;
     if (report.requests && level.is_first) total.latency.Add(level.latency);
+  }
+  totals.waits.Add(report.levels->waits);
+  if (const std::optional<sim::WithoutLeader>& run = report.levels->without_leader) {
+    const sim::WithoutLeader before = totals.without_leader.value_or(sim::WithoutLeader{});
+    totals.without_leader = {before.total + run->total, std::max(before.longest, run->longest)};
   }
 }
 
@@ -95,9 +99,6 @@ void AddRequests(const sim::Report& report, LevelTotals& totals) {
   requests.answered += report.requests->answered;
   requests.refused += report.requests->refused;
   requests.timed_out += report.requests->timed_out;
-  if (!TakesRequests(report)) return;
-  totals.served += report.requests->answered;
-  totals.ended += EndedRequests(report);
 }
 
 void AddSpans(const sim::Report& report, LevelTotals& totals) {
@@ -119,10 +120,6 @@ void AddSpans(const sim::Report& report, LevelTotals& totals) {
 
 std::uint64_t ServiceTotal::Available() const {
   return level_totals::ShareWithout(outage_microseconds, storm_microseconds);
-}
-
-std::uint64_t ServiceTotal::LeastAvailable() const {
-  return level_totals::ShareWithout(outage_microseconds + unknown_microseconds, storm_microseconds);
 }
 
 void LevelTotals::Add(const sim::Report& report) {

@@ -17,19 +17,14 @@ namespace tools {
 struct Experiment;
 
 // The sum of one sim::ServiceLevel.
-struct ServiceTotal {
-  std::string hop{};
-  bool is_first = true;
-  sim::RequestKind kind = sim::RequestKind::kAny;
-  std::string region{};
-
-  std::uint64_t storm_microseconds = 0, outage_microseconds = 0, unknown_microseconds = 0;
+struct ServiceTotal : sim::ServiceGroup {
+  std::uint64_t storm_microseconds = 0, outage_microseconds = 0;
+  std::uint64_t answered = 0, given_up = 0;
   sim::Outage longest{};  // of any run
   sim::Delays latency{};  // of clients; the delay of spans says more than the latency of exports
 
-  // Shares of the fault phase per million, rounded down. The second also counts the unknown time as an outage.
+  // The share of the fault phase per million, rounded down.
   [[nodiscard]] std::uint64_t Available() const;
-  [[nodiscard]] std::uint64_t LeastAvailable() const;
 };
 
 struct LevelTotals {
@@ -43,11 +38,12 @@ struct LevelTotals {
   };
 
   // An unset field was measured in no run.
-  std::optional<ServiceTotal> first_hop{};  // the worst kind of request of each run, as in Report::service
+  std::optional<ServiceTotal> first_hop{};  // the worst group of each run, as in Report::service
   std::vector<ServiceTotal> services{};     // in the order of their first appearance
   std::uint64_t waited_microseconds = 0;
   std::optional<sim::RequestCounts> requests{};
-  std::uint64_t served = 0, ended = 0;  // requests, as `expect.availability` counts them
+  std::optional<sim::WithoutLeader> without_leader{};
+  sim::WaitSums waits{};
   std::optional<std::uint64_t> stale_reads{};
 
   std::optional<sim::SpanDelays> delays{};

@@ -23,6 +23,7 @@
 #include "tools/explaining/protocol_story.h"
 #include "tools/explaining/released_recordings.h"
 #include "tools/explaining/story.h"
+#include "tools/explaining/told_wait.h"
 #include "tools/explaining/way_lines.h"
 #include "tools/explaining/wire_story.h"
 #include "tools/support/number_text.h"
@@ -172,6 +173,10 @@ class Explainer {
     absl::StatusOr<sim::Report> first =
         drawn_.traffic ? story::FindSubject(rehearse, question_, subjects) : rehearse(nullptr);
     if (!first.ok() || !CheckViolated(*first).ok()) return first;
+    if (how_.tells_slowest && question_.empty() && !first->violation && !subjects.found) {
+      subjects.found = subjects.slowest;
+      told_.tells_wait = !drawn_.traffic;
+    }
     told_.first_trace = subjects.example;
     if (first->violation && question_.empty()) FindCauseEvent(*first->violation);
     const std::uint64_t last = LastEventOf(*first);
@@ -187,6 +192,7 @@ class Explainer {
       timeline.whole = how_.all;
     }
     const bool follows_span = subjects.found && subjects.found->is_alone;
+    if (follows_span) told_span_ = subjects.found->content;
     if (follows_span && !way_) way_ = story::FindWay(Limited(limit), seed_, subjects.found->content, std::nullopt);
     if (follows_span && way_) timeline.span = way_->span;
     if (subjects.found) subjects.found->has_way = timeline.span.has_value();
@@ -198,6 +204,7 @@ class Explainer {
                                              : story::NoteFacts(record, drawn_, invariant, last, notes_);
     if (!report.ok()) return report;
     KeepExplanation(*first, *report);
+    told_.tells_wait = (told_.tells_wait || follows_span) && story::IsAboutDelay(*report);
     if (!timeline.span || !report->timeline) return report;
     story::AddWay(*way_, *report, notes_);
     if (way_->loss) told_.losing_step = story::CauseWordsOf(*way_, *report->timeline);
@@ -218,7 +225,8 @@ class Explainer {
                                 .history = HasHistory(experiment_) ? &recorded_ : nullptr,
                                 .extras = {.timeline = timeline,
                                            .seeks_causes = false,
-                                           .fact_words = how_.in_words && tell_ == nullptr ? &PhraseFact : nullptr},
+                                           .fact_words = how_.in_words && tell_ == nullptr ? &PhraseFact : nullptr,
+                                           .told_span = told_span_},
                                 .span_observer = observer});
   }
 
@@ -288,11 +296,13 @@ class Explainer {
     told_.past = told_.past_events.size();
     if (how_.steps) TellPast();
     if (!told_.report.timeline) return;
-    told_.story = std::make_shared<story::Story>(
+    const auto story = std::make_shared<story::Story>(
         story::Narrate(drawn_.scenario.plan, told_.report, std::move(notes_),
                        {last_, told_.past_events, is_asked_for, explains_violation(), how_.effects,
                         explains_violation() && (violation().node || cause_event_)},
                        told_.history, told_.seen));
+    if (told_.tells_wait && drawn_.traffic) story::KeepFaultsOfWait(told_.report, *story);
+    told_.story = story;
   }
 
   void TellPast() {
@@ -431,6 +441,7 @@ class Explainer {
   RecordedHistory recorded_;
   story::Story notes_;
   std::optional<story::SpanWay> way_;
+  std::optional<core::Fingerprint> told_span_;
   std::optional<std::uint64_t> cause_event_;
   std::uint64_t last_ = 0;        // the event at which the explanation ends
   std::set<std::uint64_t> seen_;  // events

@@ -88,6 +88,7 @@ struct Explanation {
   std::uint64_t event_to_debug = 0;  // as EventToDebug gives it
   std::uint64_t last_event = 0;  // of the story: the one that broke the rule, even if the violation is reported later
   std::string losing_step{};     // of a backend's span, as in lost_span.h; empty: the violation has none
+  bool tells_wait = false;       // the report's told wait is that of the story's subject
 
   // The violating event without node names, such as "hears from RequestVote" (cause_words.h). Empty if the violation
   // was found by the final check, since the last event is then arbitrary.
@@ -113,6 +114,7 @@ struct ExplainHow {
   std::uint64_t odds_up_to_events = UINT64_MAX;  // a later violation gets no odds
   // Gets the explanation as soon as it lacks only the odds, which take much longer than the rest.
   std::function<void(const Explanation&)> before_odds{};
+  bool tells_slowest = false;  // of a run that holds and has lost no span: its slowest span or request
 };
 
 // A released name: sim::WordsOf for a line of a recording in the wording of commit 92c520c9.

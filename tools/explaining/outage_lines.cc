@@ -29,6 +29,10 @@ std::optional<ToldOutage> ToldOutage::Of(const sim::Report& report) {
 std::string ToldOutage::BeginWords() const {
   std::string what = level->hop == sim::kHopOfClients ? "request" : "export to " + scenarios::Printable(level->hop);
   if (level->kind != sim::RequestKind::kAny) what = level->kind == sim::RequestKind::kRead ? "read" : "write";
+  if (level->kind == sim::RequestKind::kQuery) what = "query";
+  const bool names_receiver = what.starts_with("export") && !level->receiver.empty();
+  what = names_receiver ? "export to " + scenarios::Printable(level->receiver)
+                        : what + scenarios::Printable(level->PlaceWords());
   return "the outage begins: no " + what + " succeeds for " + Rounded(period.length());
 }
 

@@ -42,6 +42,7 @@ struct SpanSubject {
 struct Subjects {
   std::optional<SpanSubject> found;
   std::optional<facts::TraceId> example;  // the run's first trace
+  std::optional<SpanSubject> slowest{};   // until it was stored
 };
 
 // A question names the subject. Otherwise it is that of the violation, or else the first lost span.

@@ -73,6 +73,7 @@ class SubjectFinder {
 
   // The first span that waited for the end of the outage, or else the first that never got through during it.
   [[nodiscard]] std::optional<SpanSubject> WaitingIn(const ToldOutage& outage) const {
+    if (outage.level->kind == sim::RequestKind::kQuery) return std::nullopt;
     const auto passed_at = [&](const Emitted& span) {
       return outage.level->is_first ? span.confirmed_at : span.ended_at;
     };
@@ -88,6 +89,10 @@ class SubjectFinder {
   [[nodiscard]] std::optional<SpanSubject> LostOrMissing(const sim::Report& report) const {
     const bool has_short_answer = report.levels && report.levels->queries && report.levels->queries->a_missing_span;
     return has_short_answer ? Alone(spans_.Find(KeyOf(*report.levels->queries->a_missing_span))) : FirstLost();
+  }
+  [[nodiscard]] std::optional<SpanSubject> Slowest(const sim::Report& report) const {
+    if (!report.levels || !report.levels->told_wait) return std::nullopt;
+    return Alone(spans_.Find(KeyOf(report.levels->told_wait->span.value_or(core::Fingerprint{}))));
   }
   [[nodiscard]] std::optional<SpanSubject> FirstLost() const {
     if (const Emitted* dropped = First([](const Emitted& span) { return span.is_dropped && !span.has_ended; }))
@@ -218,6 +223,7 @@ absl::StatusOr<sim::Report> FindSubject(ObservedRun run, const Question& questio
   absl::StatusOr<sim::Report> report = run(&observer);
   if (!report.ok()) return report;
   subjects.example = finder.Example();
+  subjects.slowest = finder.Slowest(*report);
   if (question.is_about_spans()) {
     const absl::StatusOr<SpanSubject> asked = finder.Asked(question);
     if (!asked.ok()) return asked.status();

@@ -298,9 +298,11 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
 }
 
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose, const RepeatCommand& repeat) {
+  const bool is_green = results.violated == 0 && results.spans.may_have_lost();
+  const std::string losses = is_green ? BackendLossText(results.spans) : BriefLossText(results.spans);
   std::string text = "fuzz          " + Count(results.runs, "run") + "  " + Grouped(results.as_expected) +
                      " as expected  " + Grouped(results.violated) + " violated  " + Grouped(results.inconclusive) +
-                     " inconclusive  " + (results.spans.may_have_lost() ? BriefLossText(results.spans) + "  " : "") +
+                     " inconclusive  " + (results.spans.may_have_lost() ? losses + "  " : "") +
                      Grouped(results.events) + " events\n";
   if (results.missed > 0)
     text += "  " + style.Bad("missed") + "      " + Grouped(results.missed) +
@@ -316,7 +318,8 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
     text += "  known gap   " + Grouped(runs) + " of them: " + scenarios::Printable(reason) + "\n";
   for (const auto& [reason, runs] : results.unsupported)
     text += "  unsupported " + Count(runs, "run") + ": " + reason + "\n";
-  text += AssertionLines(results.assertions) + SpanLines(results.spans, nullptr);
+  text += AssertionLines(results.assertions) +
+          (is_green && !verbose ? AllowedLossLines(results.spans) : SpanLines(results.spans, nullptr));
   if (results.decided_too_early > 0) {
     text += "  too early   " + Count(results.decided_too_early, "trace") +
             " dropped before the span for which a policy wants them; `run --seeds` names some\n";

@@ -219,16 +219,16 @@ class ServiceCharter {
     std::ranges::stable_sort(levels, std::greater{}, [](const sim::ServiceLevel* level) { return TotalOf(*level); });
     std::vector<Series> lanes;
     for (const sim::ServiceLevel* level : levels) {
-      if (lanes.size() < kMostLanes) lanes.push_back(OutageLane(run, *level));
+      if (lanes.size() < kMostLanes) lanes.push_back(OutageLane(*level));
     }
     return lanes;
   }
 
-  [[nodiscard]] Series OutageLane(const RunService& run, const sim::ServiceLevel& level) const {
+  [[nodiscard]] Series OutageLane(const sim::ServiceLevel& level) const {
     Series lane{.periods = level.outages};
     if (level.kind == sim::RequestKind::kAny) {
       lane.label = Attempts() + ReceiversOf(level.hop);
-      if (!level.region.empty() && std::ranges::any_of(run.levels.services, HasOwnKind)) lane.label = "reads or writes";
+      if (!level.receiver.empty()) lane.label = Attempts() + " to " + level.receiver;
     } else {
       lane.label = sim::kRequestKindNames[static_cast<std::size_t>(level.kind)];
     }
@@ -239,21 +239,16 @@ class ServiceCharter {
       lane.region = std::min(place, chart_.regions.size() - 1);
     }
     absl::StrAppend(&lane.label, " unserved for ", ChartTime(TotalOf(level)));
-    if (level.outages.size() > 1) absl::StrAppend(&lane.label, ", in ", Count(level.outages.size(), "outage"));
+    if (level.outages.size() > 1 && runs_.size() <= 2)  // further columns leave no room
+      absl::StrAppend(&lane.label, ", in ", Count(level.outages.size(), "outage"));
     return lane;
   }
 
-  // An outage of the wider level is also one of the narrower, so their totals tell whether they differ. A
-  // region has the outages of its worst kind of request.
+  // An outage of the wider level is also one of the narrower, so their totals tell whether they differ.
   static bool Repeats(const sim::ServiceLevel& level, const sim::ServiceLevel& wider) {
-    const bool is_wider =
-        &wider != &level && wider.hop == level.hop && wider.is_first == level.is_first &&
-        (wider.kind == level.kind || wider.kind == sim::RequestKind::kAny || wider.region != level.region) &&
-        (wider.region == level.region || wider.region.empty());
+    const bool is_wider = &wider != &level && wider.Contains(level);
     return is_wider && TotalOf(level) - TotalOf(wider) <= TotalOf(level) / 10;
   }
-
-  static bool HasOwnKind(const sim::ServiceLevel& level) { return level.kind != sim::RequestKind::kAny; }
 
   static core::Duration TotalOf(const sim::ServiceLevel& level) {
     core::Duration total{};

@@ -14,21 +14,15 @@
 #include "invariants/by_node.h"
 #include "invariants/column.h"
 #include "invariants/log_view.h"
-#include "invariants/node_set.h"
 #include "invariants/span_set.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/fingerprint_map.h"
 #include "protocols/core/variants.h"
 #include "sim/report.h"
+#include "tools/tallies/span_waits.h"
 #include "tools/tallies/tier_tally.h"
 
 namespace tools {
-
-// A released name, without use.
-struct SpanTrack {
-  invariants::NodeSet stored;
-  bool acknowledged = false;
-};
 
 class SpanTally {
  public:
@@ -147,7 +141,10 @@ class Tally : public Panel {
   const SpanTally& tally() const { return tally_; }
   // Also forwards facts to `tiers`, unless it is null.
   void TallyTiers(TierTally* tiers) { tiers_ = tiers; }
-  void TimeSpans(SpanTimer* timer) { timer_ = timer; }
+  void TimeSpans(SpanTimer* timer, SpanWaits* waits) {
+    timer_ = timer;
+    waits_ = waits;
+  }
 
  private:
   template <class F>
@@ -160,6 +157,9 @@ class Tally : public Panel {
     if constexpr (core::AlternativeOf<F, TimedFact> && requires { this->now(); }) {
       if (timer_ != nullptr) TimeFact(*timer_, node, f, this->logs(), this->now());
     }
+    if constexpr (core::AlternativeOf<F, SpanWaits::Fact> && requires { this->now(); }) {
+      if (waits_ != nullptr) waits_->On(node, f, IndexOf(this->logs()), this->now());
+    }
     if constexpr (core::AlternativeOf<F, TierTally::Fact> && requires { this->now(); }) {
       if (tiers_ != nullptr) tiers_->On(node, f, this->now(), this->logs().ledger());
     }
@@ -168,6 +168,7 @@ class Tally : public Panel {
   SpanTally tally_;
   TierTally* tiers_ = nullptr;
   SpanTimer* timer_ = nullptr;
+  SpanWaits* waits_ = nullptr;
 };
 
 }  // namespace tools

@@ -35,10 +35,11 @@ std::optional<SpanStage> LimitedStage(const sim::Plan& plan) {
 }  // namespace
 }  // namespace span_timer
 
-SpanTimer::SpanTimer(const sim::Plan& plan, Backend backend, sim::ServiceObserver* observer)
+SpanTimer::SpanTimer(const sim::Plan& plan, Backend backend, sim::ServiceObserver* observer, SpanWaits* waits)
     : plan_(plan),
       backend_(backend),
       observer_(observer),
+      waits_(waits),
       first_application_(plan.tiers.empty() ? plan.nodes : plan.tiers.back().first + plan.tiers.back().nodes),
       limited_(span_timer::LimitedStage(plan)),
       ailments_(backend.nodes),
@@ -114,6 +115,9 @@ void SpanTimer::Store(core::NodeId node, invariants::SpanSet::Word spans, core::
   if (block == nullptr || replica >= backend_.nodes) return;
   const std::uint64_t awaited = spans.bits & block->pending[span_timer::Place(sim::SpanStage::kEverywhere)];
   if (awaited == 0) return;
+  const std::uint64_t unstored = awaited & block->pending[span_timer::Place(sim::SpanStage::kStored)];
+  span_timer::ForEachBit(waits_ != nullptr ? unstored : 0,
+                         [&](std::uint32_t bit) { waits_->OnStored(node, (spans.index * kSpansOfBlock) + bit, now); });
   Reach(*block, sim::SpanStage::kStored, awaited, now);
   if (!backend_.has_replicas) {
     Reach(*block, sim::SpanStage::kEverywhere, awaited, now);
@@ -170,6 +174,7 @@ void SpanTimer::Count(const Block& block, std::uint32_t bit, const sim::ServiceO
   ++late_.spans;
   if (!is_late) {
     late_.pending += span.delay == sim::Delays::kNever ? 1 : 0;
+    if (span.delay != sim::Delays::kNever) in_time_.Mark((block.word * kSpansOfBlock) + bit);
     return;
   }
   ++late_.late;
@@ -256,6 +261,16 @@ void SpanTimer::CatchUp(core::TrueTime now) {
 }
 
 // --- the end -----------------------------------------------------------------------------
+
+void SpanTimer::CountUnreturned(const invariants::SpanSet& lost, const invariants::SpanSet& unknown) {
+  if (limited_.value_or(sim::SpanStage::kAcknowledged) == sim::SpanStage::kAcknowledged) return;
+  unknown.ForEach([&](std::uint32_t span) { late_.pending += in_time_.Has(span) ? 1 : 0; });
+  lost.ForEach([&](std::uint32_t span) {
+    late_.late += in_time_.Has(span) ? 1 : 0;
+    ++late_.vanished;
+    latest_span_ = span;
+  });
+}
 
 void SpanTimer::Finish(const invariants::SpanSet& lost, const invariants::SpanIndex& index, core::TrueTime now,
                        sim::ServiceLevels& levels) {

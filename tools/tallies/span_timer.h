@@ -27,6 +27,8 @@
 
 namespace tools {
 
+class SpanWaits;
+
 class SpanTimer {
  public:
   // The place at which spans count as stored: the cluster, or a tier's own store.
@@ -35,8 +37,8 @@ class SpanTimer {
     std::uint32_t first = 0, nodes = 0;
     bool has_replicas = false;  // each node gets every span
   };
-  // `observer` may be null. The plan must outlive the timer.
-  SpanTimer(const sim::Plan& plan, Backend backend, sim::ServiceObserver* observer);
+  // The last two may be null. The plan must outlive the timer.
+  SpanTimer(const sim::Plan& plan, Backend backend, sim::ServiceObserver* observer, SpanWaits* waits = nullptr);
 
   // `span` is the number of the fact's span, if it has one.
   void On(core::NodeId node, const facts::SpanEmitted& f, std::uint32_t span, core::TrueTime now);
@@ -55,6 +57,8 @@ class SpanTimer {
   void On(core::NodeId node, const facts::MembershipAdopted& f, std::uint32_t span, core::TrueTime now);
   void On(core::NodeId node, const facts::InCore& f, std::uint32_t span, core::TrueTime now);
 
+  // A hidden store has acknowledged these spans. It has lost the first, and nobody has asked it for the second.
+  void CountUnreturned(const invariants::SpanSet& lost, const invariants::SpanSet& unknown);
   // The run ends, and `lost` will never be stored. Fills `delays` and `late_spans`. Call it once.
   void Finish(const invariants::SpanSet& lost, const invariants::SpanIndex& index, core::TrueTime now,
               sim::ServiceLevels& levels);
@@ -90,6 +94,7 @@ class SpanTimer {
   const sim::Plan& plan_;
   Backend backend_;
   sim::ServiceObserver* observer_;
+  SpanWaits* waits_;
   std::uint32_t first_application_;
   std::optional<sim::SpanStage> limited_;  // the stage of Plan::max_delay
 
@@ -108,6 +113,7 @@ class SpanTimer {
 
   std::vector<sim::SpanDelays::ByStage> delays_;  // by region
   sim::LateSpans late_;
+  invariants::SpanSet in_time_;  // with a limit
   core::Duration latest_delay_{};
   std::uint32_t latest_span_ = kNone;
 };

@@ -148,7 +148,8 @@ class Counter {
 
   void CountKinds(const Demand& demand) {
     for (const sim::ServiceLevel& level : report_.levels->services) {
-      if (level.kind == sim::RequestKind::kAny || !level.region.empty()) continue;
+      if (level.kind == sim::RequestKind::kAny || level.kind == sim::RequestKind::kQuery || !level.region.empty())
+        continue;
       if (level.answered + level.failed + level.excused == 0) continue;
       const std::string kind(sim::kRequestKindNames.at(static_cast<std::size_t>(level.kind)));
       AddOf(kind, demand, level.answered, "no " + kind + " were answered");

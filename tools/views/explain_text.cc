@@ -23,6 +23,7 @@
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
 #include "tools/views/story_text.h"
+#include "tools/views/wait_report.h"
 #include "tools/views/waterfall_text.h"
 
 namespace tools {
@@ -434,7 +435,9 @@ std::string ExplainedStory(const Explanation& explanation, bool verbose, const S
                     " earlier events happened before event ", Grouped(step.event), ":\n",
                     StepText(step, explanation, false, style));
   }
-  text += StoryText(story, verbose && asks_for_spans ? story::kAllRanked : story.most_explained, style);
+  if (!explanation.tells_wait || story.trace)
+    text += StoryText(story, verbose && asks_for_spans ? story::kAllRanked : story.most_explained, style);
+  if (explanation.tells_wait) text += ToldWaitText(explanation.report);
   if (asks_for_spans || (story.is_whole && story.trace)) text += WaterfallText(*story.trace, verbose);
   return text + ViolationIfAny(explanation, style) + BeyondTheStory(explanation) + OddsText(explanation);
 }
@@ -488,6 +491,7 @@ std::string ExplanationJson(const Explanation& explanation, const std::function<
   out.EndArray();
   if (!explanation.folded_layer.empty()) out.Text("folded_layer", explanation.folded_layer);
   if (explanation.story) WriteStory(*explanation.story, explanation.story->most_explained, out);
+  if (explanation.tells_wait) WriteToldWait("wait", explanation.report, out);
   if (!explanation.asked.empty()) WriteSteps("events", explanation.asked, out);
   if (explanation.order) WriteOrder(*explanation.order, out);
   if (more) more(out);

@@ -69,24 +69,30 @@ std::string ShortLabelOf(const Reading& subject) {
   return (subject.figure->scopes == Figure::Scopes::kRegions ? row + ", " : "") + subject.ScopeWords();
 }
 
-// Scopes multiply. So the kinds of request within a region are details, as is the middle stage of a region's spans.
+// Scopes multiply. So the kinds of request within a region are details, as are the later stages of a region's spans.
 bool IsFineScope(const Reading& subject) {
+  if (subject.scope.find("at:") != std::string::npos) return subject.figure->grid.heading != "service";
   if (!subject.scope.starts_with("region:")) return false;
   return subject.scope.ends_with(".reads") || subject.scope.ends_with(".writes") ||
-         subject.figure->grid.row == "stored";
+         subject.figure->grid.row == "stored" || subject.figure->grid.row == "on all nodes";
 }
 
 TableRow RowOf(const Reading& subject, const std::vector<std::vector<Reading>>& columns) {
   const Figure& figure = *subject.figure;
+  const auto is_same = [&](const Reading& other) { return other.figure == &figure && other.scope == subject.scope; };
+  const bool is_minor = std::ranges::all_of(columns, [&](const std::vector<Reading>& column) {
+    const auto reading = std::ranges::find_if(column, is_same);
+    return reading == column.end() || reading->is_minor ||
+           (figure.name.ends_with("without_leader_ns") && reading->value == 0);
+  });
   TableRow row{.label = scenarios::Printable(subject.Label()),
                .cells = {},
-               .shown = IsFineScope(subject) ? Figure::Shown::kDetail : figure.shown,
+               .shown = IsFineScope(subject) || is_minor ? Figure::Shown::kDetail : figure.shown,
                .heading = std::string(figure.grid.heading),
                .short_label = scenarios::Printable(ShortLabelOf(subject)),
                .part = std::string(figure.grid.column)};
   for (const std::vector<Reading>& column : columns) {
-    const auto reading = std::ranges::find_if(
-        column, [&](const Reading& other) { return other.figure == &figure && other.scope == subject.scope; });
+    const auto reading = std::ranges::find_if(column, is_same);
     if (reading == column.end()) {
       row.cells.push_back({figure.scopes == Figure::Scopes::kCauses ? "0" : "-"});
       continue;
@@ -94,6 +100,7 @@ TableRow RowOf(const Reading& subject, const std::vector<std::vector<Reading>>& 
     row.cells.push_back({ReadingText(*reading)});
     row.is_alarming |= row.shown == Figure::Shown::kAlarm && reading->ShowsHarm();
   }
+  row.is_implied = is_minor;
   return row;
 }
 
@@ -102,9 +109,8 @@ bool HaveEqualCells(const TableRow& one, const TableRow& other) {
 }
 
 // A figure that only says something if it departs from another one.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kRefinements{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kRefinements{{
     {"acknowledged_spans_lost", "spans_lost"},
-    {"least_available_ppm", "available_ppm"},
     {"spans_not_acknowledged", "spans_lost"},
     {"spans_not_stored", "spans_lost"},
     {"spans_not_everywhere", "spans_not_stored"},
@@ -114,6 +120,7 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 6> kRefineme
 void WriteReading(const Reading& reading, FieldWriter& out) {
   out.Key(scenarios::Printable(reading.Key()));
   reading.IsNever() ? out.Null() : out.NumberAsString(reading.value);
+  if (reading.Key() == "available_ppm") out.Whole("least_available_ppm", reading.value);  // a documented name
 }
 
 }  // namespace
@@ -147,8 +154,8 @@ void AddFigureRows(const std::vector<std::vector<Reading>>& columns, Table& tabl
     TableRow& row = table.rows.emplace_back(figure_report::RowOf(subject, columns));
     // A scope without harm adds nothing to a whole without harm, except that a later hop is no part of the whole.
     const auto whole = places.find(subject.figure->name);
-    row.is_implied = !subject.scope.empty() && !subject.scope.starts_with("hop:") && !row.is_alarming &&
-                     whole != places.end() && figure_report::HaveEqualCells(row, table.rows[whole->second]);
+    row.is_implied |= !subject.scope.empty() && !subject.scope.starts_with("hop:") && !row.is_alarming &&
+                      whole != places.end() && figure_report::HaveEqualCells(row, table.rows[whole->second]);
     // The harm of one scope would be misread without the whole beside it.
     if (row.is_alarming && whole != places.end()) table.rows[whole->second].is_alarming = true;
   }
@@ -171,9 +178,9 @@ void WriteReadings(const std::vector<Reading>& readings, FieldWriter& out) {
 }
 
 std::vector<Reading> WriteReleasedReadings(std::vector<Reading> readings, FieldWriter& out) {
-  for (const char* key : {"elections", "availability_ppm", "false_deaths", "failures_detected", "failures_undetected",
-                          "mean_time_to_detect_ns", "longest_time_to_detect_ns", "available_ppm", "longest_outage_ns",
-                          "least_available_ppm"}) {
+  for (const char* key :
+       {"elections", "availability_ppm", "false_deaths", "failures_detected", "failures_undetected",
+        "mean_time_to_detect_ns", "longest_time_to_detect_ns", "available_ppm", "longest_outage_ns"}) {
     const auto reading = std::ranges::find(readings, key, &Reading::Key);
     if (reading == readings.end()) continue;
     figure_report::WriteReading(*reading, out);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstddef>
+#include <set>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -11,6 +12,7 @@
 #include "absl/strings/str_split.h"
 #include "invariants/invariant.h"
 #include "scenarios/format/text.h"
+#include "tools/experiments/remedies.h"
 #include "tools/support/number_text.h"
 
 namespace tools {
@@ -93,20 +95,44 @@ std::string LabelledParagraph(std::string_view label, const std::string& text) {
   return lines + line + "\n";
 }
 
-std::string NotJudgedLines(const sim::Report& report, bool verbose) {
+std::string NotJudgedLines(const sim::Report& report) {
   not_judged_report::Groups groups;
   std::string idle;
-  std::string_view last;
   for (const auto& [invariant, broken] : not_judged_report::WithTimeBound(report)) {
-    const bool is_first = std::exchange(last, invariant) != invariant;
-    if (broken == nullptr) {
-      if (verbose && !report.violation)
-        idle += LabelledParagraph(idle.empty() ? "idle" : "", invariant + ": " + not_judged_report::WhyIdle(invariant));
-    } else if (verbose || (is_first && broken->of == sim::Assumption::Of::kSetting)) {
+    if (broken != nullptr) {
       groups.Add(broken->need, invariant);
+    } else if (!report.violation) {
+      idle += LabelledParagraph(idle.empty() ? "idle" : "", invariant + ": " + not_judged_report::WhyIdle(invariant));
     }
   }
   return groups.Lines() + idle;
+}
+
+// The plan of a swarm lacks the settings that the seed has drawn.
+std::string BriefNotJudgedLines(const sim::Plan& plan, const sim::Report& report) {
+  std::vector<sim::NotJudged> left_out = not_judged_report::WithTimeBound(report);
+  std::erase_if(left_out, [](const sim::NotJudged& one) {
+    return one.broken == nullptr || one.broken->of != sim::Assumption::Of::kSetting;
+  });
+  not_judged_report::Groups without_remedy;
+  std::set<std::string> counted, named;
+  for (const sim::NotJudged& one : left_out) {
+    if (!report.configuration && SettingsThatMeet(*one.broken, plan).empty() && named.insert(one.invariant).second)
+      without_remedy.Add(one.broken->need, one.invariant);
+  }
+  for (const sim::NotJudged& one : left_out) {
+    if (!named.contains(one.invariant)) counted.insert(one.invariant);
+  }
+  if (counted.empty()) return without_remedy.Lines();
+  const Remedy remedy = report.configuration ? Remedy{} : BestRemedy(left_out, plan);
+  std::string text = counted.size() == 1 ? *counted.begin() : Count(counted.size(), "rule");
+  if (remedy.invariants == 0)
+    return LabelledParagraph("not judged", text + "; --verbose says why") + without_remedy.Lines();
+  const std::string back = remedy.invariants < counted.size() ? "back " + Grouped(remedy.invariants)
+                           : counted.size() == 1              ? "it back"
+                                                              : "them back";
+  absl::StrAppend(&text, "; --set ", absl::StrJoin(remedy.settings, " --set "), " brings ", back);
+  return LabelledParagraph("not judged", text) + without_remedy.Lines();
 }
 
 std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose) {

@@ -15,7 +15,9 @@ std::string LabelledParagraph(std::string_view label, const std::string& text);
 
 // "  not judged  leader-kept, stable-leader: they need …", a line for each assumption that the settings break.
 // `verbose` adds those that the kind of run breaks, and the backstops that had nothing to check.
-std::string NotJudgedLines(const sim::Report& report, bool verbose);
+std::string NotJudgedLines(const sim::Report& report);
+// Counts those that the settings exclude, and names a setting that brings some back. Others keep their lines.
+std::string BriefNotJudgedLines(const sim::Plan& plan, const sim::Report& report);
 // The same for the invariants that the settings kept from all runs, and then those that judged few runs.
 std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose);
 

@@ -18,7 +18,8 @@ std::string ShareText(std::uint64_t part, std::uint64_t whole) {
 // Where some traces stay short, the last answers for the others may be whole only by luck.
 std::string WholeText(const sim::Delays& delays) {
   if (delays.never() > 0) return "the last answer was still short for " + Count(delays.never(), "trace");
-  return "each trace was whole again at most " + Rounded(delays.Longest()) + " after its acknowledgement";
+  return "each trace was next read whole within " + Rounded(delays.Longest()) +
+         " of its acknowledgement; it may have been whole sooner";
 }
 
 std::string AuditText(const sim::QueryCounts::Audit& audit) {

@@ -5,6 +5,7 @@
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
 #include "sim/promise_counts.h"
+#include "sim/service_levels.h"
 #include "tools/verdicts/verdict.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/json_fields.h"
@@ -61,7 +62,7 @@ void Write(const sim::RequestCounts& requests, Writer& out) {
   out.EndObject();
 }
 
-void Write(const sim::ServiceReport& service, Writer& out) {
+void Write(const sim::ServiceReport& service, bool is_measured, Writer& out) {
   out.Key("service");
   out.BeginObject();
   out.Time("waited_ns", service.waited);
@@ -71,8 +72,9 @@ void Write(const sim::ServiceReport& service, Writer& out) {
   out.Time("storm_ns", service.storm);
   out.Time("threshold_ns", service.threshold);
   out.Time("slow_start_ns", service.slow_start);
-  out.Whole("available_ppm", service.available_per_billion() / 1000);
-  out.Time("unknown_ns", service.unknown);
+  out.Key("available_ppm");
+  is_measured ? out.NumberAsString(std::uint64_t{service.available_per_billion() / 1000}) : out.Null();
+  out.Time("unknown_ns", {});
   out.EndObject();
 }
 
@@ -212,7 +214,9 @@ void WriteWork(const sim::Report& report, Writer& out) {
   Write(report.disk, out);
   out.Whole("halted", report.halted);
   if (report.requests) Write(*report.requests, out);
-  if (report.service) Write(*report.service, out);
+  if (report.service)
+    Write(*report.service,
+          !report.levels || report.levels->services.empty() || report.levels->services.front().is_measured(), out);
   if (report.spans) Write(*report.spans, out);
   if (report.tiers) WriteTiers(*report.tiers, out);
   if (report.transactions) WriteTransactions(*report.transactions, out);

@@ -11,8 +11,10 @@
 #include "protocols/core/text.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/text.h"
+#include "sim/programs/plan.h"
 #include "sim/programs/report.h"
 #include "sim/promise_counts.h"
+#include "sim/service_levels.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/coverage_axes.h"
 #include "tools/experiments/names.h"
@@ -21,6 +23,7 @@
 #include "tools/views/assertion_report.h"
 #include "tools/views/calls_report.h"
 #include "tools/views/debug_text.h"
+#include "tools/views/figure_report.h"
 #include "tools/views/not_judged_report.h"
 #include "tools/views/parameter_text.h"
 #include "tools/views/programs_report.h"
@@ -71,6 +74,8 @@ std::string VerdictWords(const sim::Plan& plan, const sim::Report& report) {
   const sim::Shortfall* of_run = ShortfallOf(report, "");
   if (const std::string& why = of_run != nullptr ? of_run->text : report.cut_short; !why.empty())
     words += ": " + scenarios::Printable(why);
+  const auto is_cut = [](const sim::Note& note) { return note.text.find("cut short when") != std::string::npos; };
+  if (plan.has_default_storm && std::ranges::any_of(report.notes, is_cut)) words += ", but a fault was cut short";
   if (!report.excused.empty()) words += ", excused: " + report.excused;
   if (const std::string losses = BriefLossText(report); !losses.empty()) words += "; " + losses;
   return words;
@@ -362,7 +367,17 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
   }
   Summary amounts;
   amounts.AddAmounts(report);
-  if (report.service) text += LinesText(DescribeService(plan, amounts, &*report.service));
+  // A run that has stopped at its violation leaves the screen to the story.
+  const bool has_stopped = report.violation && !plan.keep_going && !report.violation->monitor.ends_with("availability");
+  if (report.service) {
+    LabelledLines lines = DescribeService(plan, amounts, &*report.service);
+    std::erase_if(lines, [&](const auto& line) {
+      const auto& [label, words] = line;
+      return has_stopped && (label.empty() ? words.starts_with("--set") || words.ends_with("no outage")
+                                           : label.starts_with("slowest"));
+    });
+    text += LinesText(lines);
+  }
   if (report.needed_lossless_phase)
     text += Label("stalled") + "work was pending after the fault phase, so the links stopped losing packets\n";
   if (report.behind) text += BehindLine(*report.behind, report);
@@ -371,7 +386,11 @@ std::string LoadLines(const sim::Plan& plan, const sim::Report& report) {
       fates.partial + fates.lost + fates.sampled_out + fates.unknown > 0)
     text += Label("traces") + TraceFatesText(fates) + "\n";
   text += LinesText(DescribeDelays(plan, amounts)) + LinesText(DescribeQueries(amounts));
-  if (report.spans) text += SpanLines(SpanTotals::Of(*report.spans), &plan);
+  if (report.spans) {
+    SpanTotals totals = SpanTotals::Of(*report.spans);
+    if (has_stopped && totals.early_children == 0) totals.children = 0;
+    text += SpanLines(totals, &plan);
+  }
   if (report.spans && report.spans->broken_traces > 0)
     text += Label("broken") + Count(report.spans->broken_traces, "trace") + ", by damaged headers\n";
   if (report.transactions) text += TransactionLines(*report.transactions);
@@ -427,22 +446,27 @@ std::string ClusterLine(const sim::Plan& plan, const sim::Report& report) {
   for (const sim::TierPlan& tier : plan.tiers)
     text += ", " + Grouped(tier.nodes) + " " + scenarios::Printable(tier.name);
   if (report.requests) text += ", " + Count(plan.workload.clients, "client");
-  return text + (report.messages.lost > 0 ? "; " + Count(report.messages.lost, "packet") + " lost\n" : "\n");
+  if (report.messages.lost > 0) text += "; " + Count(report.messages.lost, "packet") + " lost";
+  const std::optional<sim::WithoutLeader> without_leader = report.levels ? report.levels->without_leader : std::nullopt;
+  if (without_leader && without_leader->longest > core::Duration{})
+    text += "; up to " + BriefSeconds(without_leader->longest) + " s without a leader";
+  return text + "\n";
 }
 
 // For a run with spans that holds: the invariants on the order of causes and effects.
-std::string CausalityLine(const sim::Report& report) {
+std::string CausalityWords(const sim::Report& report) {
   std::uint64_t checks = 0;
   for (const sim::MonitorReport& monitor : report.monitors) {
     if (monitor.name.find("causal") != std::string::npos && monitor.outcome == sim::Outcome::kHolds)
       checks += monitor.judged;
   }
   const bool is_shown = report.spans && report.outcome == sim::Outcome::kHolds && checks > 0;
-  return is_shown ? Label("causality") + "holds, " + Count(checks, "check") + "\n" : "";
+  return is_shown ? ", " + Grouped(checks) + " of them of causality" : "";
 }
 
 // The invariants and the faults, in one line each. The lines of `not_judged` go between them.
-std::string TotalLines(const Summary& summary, const std::string& not_judged, const Style& style) {
+std::string TotalLines(const Summary& summary, const std::string& of_checks, const std::string& not_judged,
+                       const Style& style) {
   std::uint64_t held = 0, checks = 0, idle = 0;
   for (const auto& [name, total] : summary.monitors) {
     const bool is_open = summary.inconclusive > 0 && total.inconclusive > total.no_occasion;
@@ -451,8 +475,8 @@ std::string TotalLines(const Summary& summary, const std::string& not_judged, co
     checks += total.judged;
   }
   std::string text = Label("invariants") + Grouped(held) + " of " + Grouped(summary.monitors.size()) + " held, " +
-                     Count(checks, "check") + (idle > 0 ? "; " + Grouped(idle) + " made no check\n" : "\n") +
-                     not_judged;
+                     Count(checks, "check") + of_checks +
+                     (idle > 0 ? "; " + Grouped(idle) + " made no check\n" : "\n") + not_judged;
   if (summary.faults.empty()) return text;
   std::uint64_t windows = 0, effects = 0;
   std::vector<std::string> kinds, harmless;
@@ -491,8 +515,8 @@ std::string BriefRunText(const sim::Plan& plan, const sim::Report& report, const
   const std::string halted =
       report.halted > 0 ? Label("disk") + Count(report.halted, "node") + " halted, with a damaged disk\n" : "";
   return VerdictLine(plan, report, style) + ClusterLine(plan, report) + FirstLines(violated + undecided + unchecked) +
-         TotalLines(totals, report.violation ? "" : NotJudgedLines(report, false), style) + halted +
-         LoadLines(plan, report) + CausalityLine(report) + FirstLines(NoteLines(report)) + Label("digest") +
+         TotalLines(totals, CausalityWords(report), report.violation ? "" : BriefNotJudgedLines(plan, report), style) +
+         halted + LoadLines(plan, report) + FirstLines(NoteLines(report)) + Label("digest") +
          core::ToHex(report.digest) + "\n";
 }
 
@@ -514,7 +538,7 @@ std::string BriefSummaryText(const sim::Plan& plan, const Summary& summary, cons
     }
   }
   return SummaryLine(plan, summary) + FirstLines(violated + inconclusive) +
-         TotalLines(summary, summary.violated > 0 ? "" : NotJudgedLines(summary.rules, false), style) +
+         TotalLines(summary, "", summary.violated > 0 ? "" : NotJudgedLines(summary.rules, false), style) +
          LoadLines(plan, summary) + FirstLines(NoteLines(summary)) + Label("digest") +
          core::ToHex(summary.digests.Finished()) + " of all runs\n";
 }
@@ -532,7 +556,7 @@ std::string RunText(const sim::Plan& plan, const sim::Report& report, const Styl
   if (!unreached.empty())
     text += "  not checked, since the run ended at the violation: " + absl::StrJoin(unreached, ", ") + "\n";
   if (report.monitors.empty()) text += style.Doubtful("  no invariant applies\n");
-  text += NotJudgedLines(report, true);
+  text += NotJudgedLines(report);
   std::string label = "faults";
   for (const sim::FaultReport& fault : report.faults) {
     text += FaultLine(std::exchange(label, ""), fault, style);

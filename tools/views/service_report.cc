@@ -11,10 +11,12 @@
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/text.h"
+#include "sim/programs/plan.h"
 #include "sim/service_levels.h"
 #include "tools/comparing/figures.h"
 #include "tools/support/number_text.h"
 #include "tools/views/figure_report.h"
+#include "tools/views/wait_report.h"
 
 namespace tools {
 namespace service_report {
@@ -28,13 +30,19 @@ bool HasOutage(const ServiceTotal& service) { return service.longest.length() > 
 
 // Callers notice one outage at slightly different times, so a tenth more is no other outage.
 bool IsClearlyWorse(const ServiceTotal& part, const ServiceTotal& whole) {
-  return HasOutage(part) && (!HasOutage(whole) || part.outage_microseconds / 11 * 10 > whole.outage_microseconds);
+  const bool is_one_receivers = !part.receiver.empty() && part.longest.length() > 2 * whole.longest.length();
+  return HasOutage(part) &&
+         (!HasOutage(whole) || is_one_receivers || part.outage_microseconds / 11 * 10 > whole.outage_microseconds);
 }
 
 std::string ShareText(const ServiceTotal& service) {
   const std::uint64_t per_mille = service.Available() / 1000;
-  return absl::StrCat(service.unknown_microseconds > 0 && per_mille > 0 ? "at most " : "", per_mille / 10, ".",
-                      per_mille % 10, " %");
+  return absl::StrCat(per_mille / 10, ".", per_mille % 10, " %");
+}
+
+std::string GivenUpText(const ServiceTotal& hop) {
+  if (hop.given_up == 0) return "";
+  return absl::StrCat("; ", Grouped(hop.given_up), " of ", Count(hop.answered + hop.given_up, "export"), " given up");
 }
 
 class ServiceWords {
@@ -44,112 +52,92 @@ class ServiceWords {
 
   [[nodiscard]] LabelledLines Lines() const {
     LabelledLines lines;
-    if (!levels_.first_hop) return lines;
-    if (levels_.waited_microseconds > 0) AddFirstHop(lines);
-    AddRegions(lines);
+    if (!levels_.first_hop || levels_.first_hop->storm_microseconds == 0) return lines;
+    AddFirstHop(lines);
     AddLaterHops(lines);
     return lines;
   }
 
  private:
-  // The kinds of request that fared clearly worse than all requests of these callers, the worst first.
-  [[nodiscard]] std::vector<const ServiceTotal*> KindsWorseThan(const ServiceTotal& all) const {
-    std::vector<const ServiceTotal*> kinds;
-    for (const ServiceTotal& kind : levels_.services) {
-      if (kind.is_first && kind.region == all.region && kind.kind != RequestKind::kAny && IsClearlyWorse(kind, all))
-        kinds.push_back(&kind);
+  // The groups that fared clearly worse than each wider one, and about as badly as each narrower one. The worst is
+  // first.
+  [[nodiscard]] std::vector<const ServiceTotal*> Sufferers(bool is_first) const {
+    constexpr std::size_t kMost = 3;
+    std::vector<const ServiceTotal*> groups;
+    for (const ServiceTotal& group : levels_.services) {
+      const auto stands_for_it = [&](const ServiceTotal* wider) {
+        return wider->Contains(group) && !IsClearlyWorse(group, *wider);
+      };
+      const auto is_worse_part = [&](const ServiceTotal& part) {
+        return group.Contains(part) && IsClearlyWorse(part, group);
+      };
+      if (group.is_first == is_first && HasOutage(group) && std::ranges::none_of(groups, stands_for_it) &&
+          std::ranges::none_of(levels_.services, is_worse_part))
+        groups.push_back(&group);
     }
-    std::ranges::stable_sort(kinds, std::greater{}, &ServiceTotal::outage_microseconds);
-    return kinds;
+    std::ranges::stable_sort(groups, std::greater{}, &ServiceTotal::outage_microseconds);
+    groups.resize(std::min(groups.size(), kMost));
+    return groups;
   }
 
   // Of many runs, the time at which one outage began says little.
   [[nodiscard]] std::string When(const ServiceTotal& service) const {
     if (run_ == nullptr) return "up to " + Rounded(service.longest.length());
-    return Seconds(service.longest.length()) + " from " + Seconds(service.longest.from);
+    return Rounded(service.longest.length()) + " from " + Rounded(service.longest.from);
   }
 
   [[nodiscard]] std::string Sentence(const ServiceTotal& service) const {
-    constexpr std::array kSubjects{"no request succeeded", "no read succeeded", "no write succeeded"};
-    const bool is_of_exports = has_exporters_ || !service.is_first;
-    return absl::StrCat(is_of_exports ? "no export was accepted" : kSubjects[static_cast<std::size_t>(service.kind)],
+    constexpr std::array kSubjects{"no request succeeded", "no read succeeded", "no write succeeded",
+                                   "no query succeeded"};
+    const bool is_of_exports = service.kind == RequestKind::kAny && (has_exporters_ || !service.is_first);
+    const std::string place = service.is_first ? service.PlaceWords() : "";
+    return absl::StrCat(place.empty() ? "" : scenarios::Printable(place.substr(1)) + ", ",
+                        is_of_exports ? "no export was accepted" : kSubjects[static_cast<std::size_t>(service.kind)],
                         " for ", When(service));
   }
 
-  // Exporters ask too seldom for a share of 100 % to mean much, so they get the line only after an outage.
+  // Exporters ask too seldom for a share of 100 % to mean much, so they get a line only after an outage. The first line
+  // has the share of the worst group, as the limit does.
   void AddFirstHop(LabelledLines& lines) const {
-    const ServiceTotal& hop = *levels_.first_hop;
-    if (has_exporters_) {
-      if (HasOutage(hop)) lines.emplace_back("outage", Sentence(hop) + "; available " + ShareText(hop));
-      return;
+    const ServiceTotal& worst = *levels_.first_hop;
+    const std::vector<const ServiceTotal*> groups = Sufferers(true);
+    for (const ServiceTotal* group : groups) {
+      const bool is_worst = lines.empty() && !IsClearlyWorse(worst, *group);
+      const std::string share = ShareText(is_worst ? worst : *group);
+      if (has_exporters_ || !is_worst) {
+        lines.emplace_back("outage", Sentence(*group) + "; available " + share);
+      } else if (group == &levels_.services.front()) {
+        lines.emplace_back("available", share + ", longest outage " +
+                                            (run_ != nullptr ? When(worst) : Rounded(worst.longest.length())));
+      } else {
+        lines.emplace_back("available", share + ", " + Sentence(*group));
+      }
     }
-    std::vector<const ServiceTotal*> kinds;
-    if (!levels_.services.empty()) kinds = KindsWorseThan(levels_.services.front());
-    const bool is_unknown = hop.unknown_microseconds > 0 && hop.Available() >= 1000;
-    std::string text = ShareText(hop);
-    if (!kinds.empty()) {
-      text += ", " + Sentence(*kinds.front());
-    } else if (HasOutage(hop)) {
-      text += ", longest outage " + (run_ != nullptr ? When(hop) : Rounded(hop.longest.length()));
-    } else if (!is_unknown) {
-      text += ", no outage";
-    }
-    if (is_unknown) {
-      const core::Duration unknown = std::chrono::microseconds(hop.unknown_microseconds);
-      absl::StrAppend(&text, "; for ", HasOutage(hop) ? "another " : "", Rounded(unknown),
-                      " all clients waited, which may hide an outage");
-    } else if (run_ != nullptr && run_->slow_start > core::Duration{}) {
-      text += "; the first answer took " + Seconds(run_->slow_start);
-    }
-    lines.emplace_back("available", text);
-    if (kinds.size() > 1) lines.emplace_back("", ShareText(*kinds.back()) + ", " + Sentence(*kinds.back()));
-  }
-
-  void AddRegions(LabelledLines& lines) const {
-    for (const ServiceTotal& region : levels_.services) {
-      if (!region.is_first || region.region.empty() || region.kind != RequestKind::kAny) continue;
-      const std::vector<const ServiceTotal*> kinds = KindsWorseThan(region);
-      const ServiceTotal& worst = kinds.empty() ? region : *kinds.front();
-      if (!IsClearlyWorse(worst, *levels_.first_hop)) continue;
-      lines.emplace_back("outage", absl::StrCat("in ", scenarios::Printable(worst.region), ", ", Sentence(worst),
-                                                "; available ", ShareText(worst)));
-    }
+    if (has_exporters_) return;
+    if (groups.empty()) lines.emplace_back("available", ShareText(worst) + ", no outage");
+    if (run_ != nullptr && run_->slow_start > core::Duration{})
+      lines.front().second += "; the first answer took " + Seconds(run_->slow_start);
   }
 
   void AddLaterHops(LabelledLines& lines) const {
-    std::vector<std::string> names;
-    bool is_flawless = true;
-    for (const ServiceTotal& hop : levels_.services) {
-      if (hop.is_first) continue;
-      is_flawless &= !HasOutage(hop) && hop.unknown_microseconds == 0;
-      if (hop.region.empty()) names.push_back(scenarios::Printable(hop.hop));
-    }
-    if (names.empty()) return;
-    if (is_flawless) {
-      lines.emplace_back("downstream", absl::StrJoin(names, ", ") + ": available 100.0 %, no outage");
-    } else {
-      AddEachLaterHop(lines);
-    }
-  }
-
-  void AddEachLaterHop(LabelledLines& lines) const {
+    const std::vector<const ServiceTotal*> groups = Sufferers(false);
     std::string label = "downstream";
-    bool has_outage = false;
-    const ServiceTotal* whole = nullptr;  // it precedes its regions
+    std::vector<std::string> flawless;
     for (const ServiceTotal& hop : levels_.services) {
-      if (hop.is_first) continue;
-      if (hop.region.empty()) {
-        whole = &hop;
-        has_outage |= HasOutage(hop);
-      } else if (whole == nullptr || !IsClearlyWorse(hop, *whole)) {
-        continue;
-      }
-      const std::string senders = hop.region.empty() ? "" : " from " + hop.region;
-      lines.emplace_back(std::exchange(label, ""),
-                         absl::StrCat(scenarios::Printable(hop.hop + senders), ": available ", ShareText(hop), ", ",
-                                      HasOutage(hop) ? Sentence(hop) : "no outage"));
+      const auto is_harmed = [&](const ServiceTotal& other) {
+        return !other.is_first && other.hop == hop.hop && HasOutage(other);
+      };
+      const bool is_whole = !hop.is_first && hop.region.empty() && hop.receiver.empty();
+      if (is_whole && std::ranges::none_of(levels_.services, is_harmed))
+        flawless.push_back(scenarios::Printable(hop.hop));
+      if (std::ranges::count(groups, &hop) == 0) continue;
+      const std::string name =
+          (hop.receiver.empty() ? hop.hop : hop.receiver) + (hop.region.empty() ? "" : " from " + hop.region);
+      lines.emplace_back(std::exchange(label, ""), absl::StrCat(scenarios::Printable(name), ": available ",
+                                                                ShareText(hop), ", ", Sentence(hop), GivenUpText(hop)));
     }
-    if (!has_outage) return;
+    if (!flawless.empty()) lines.emplace_back(label, absl::StrJoin(flawless, ", ") + ": available 100.0 %, no outage");
+    if (groups.empty()) return;
     const auto& limit = plan_.downstream_availability;
     lines.emplace_back(
         "", limit ? "expect.downstream_availability requires " + core::FormatPartsPerBillion(limit->parts_per_billion)
@@ -224,6 +212,11 @@ std::string MissingText(const Summary& summary, const std::vector<Reading>& read
   return (may_have_arrived ? "spans when the run ended: " : "spans that never arrived: ") + absl::StrJoin(stages, ", ");
 }
 
+void AddSlowest(const Summary& summary, const std::string& scope, LabelledLines& lines) {
+  if (const std::string text = SlowestText(summary.levels.waits); !text.empty())
+    lines.emplace_back("slowest 1 %", scope + text);
+}
+
 // The advice is for delays that a user of traces would notice.
 std::string DelayLimitText(const sim::Plan& plan, const sim::SpanDelays& delays) {
   constexpr core::Duration kNoticed = std::chrono::seconds(30);
@@ -232,20 +225,35 @@ std::string DelayLimitText(const sim::Plan& plan, const sim::SpanDelays& delays)
   return "--set expect.max_delay=" + core::FormatDuration(kNoticed) + " makes a longer delay a failure";
 }
 
+// Whether each time is within a tenth of the other's.
+bool IsAlike(const std::vector<Reading>& triple, const std::vector<Reading>& other) {
+  return std::ranges::equal(triple, other, [](const Reading& a, const Reading& b) {
+    return std::max(a.value, b.value) - std::min(a.value, b.value) <= std::min(a.value, b.value) / 10;
+  });
+}
+
+// The other stages are left out where they only repeat the second. A program shows only that it has acknowledged a
+// span.
 void AddDelays(const sim::Plan& plan, const Summary& summary, const std::vector<Reading>& readings,
                LabelledLines& lines) {
   std::vector<std::string> stages;
-  for (const std::vector<Reading>& triple : TriplesOf(readings, "delay_")) {
+  const std::vector<std::vector<Reading>> triples = TriplesOf(readings, "delay_");
+  const std::size_t main = sim::programs::StoresTraces(plan) ? 0 : 1;
+  for (std::size_t stage = 0; stage < triples.size(); ++stage) {
+    const std::vector<Reading>& triple = triples[stage];
     if (triple.front().is_pending && !plan.max_delay) return;  // the run ended before most spans could arrive
+    if (stage != main && main < triples.size() && (main == 0 || IsAlike(triple, triples[main]))) continue;
     stages.push_back(std::string(triple.front().figure->grid.row) + " " + TripleText(triple));
   }
   if (stages.empty()) return;
   const sim::SpanDelays::Region* worst = WorstRegion(*summary.levels.delays);
   lines.emplace_back("delay", absl::StrCat(kTripleKey, ": ", absl::StrJoin(stages, ", "),
                                            worst == nullptr ? "" : "; worst in " + scenarios::Printable(worst->name)));
-  for (const std::string& line : {MissingText(summary, readings), DelayLimitText(plan, *summary.levels.delays)}) {
+  const std::string missing = MissingText(summary, readings);
+  for (const std::string& line : {missing, DelayLimitText(plan, *summary.levels.delays)}) {
     if (!line.empty()) lines.emplace_back("", line);
   }
+  AddSlowest(summary, missing.find("not stored") == std::string::npos ? "" : "of the stored spans: ", lines);
 }
 
 // ---- JSON --------------------------------------------------------------------------------------
@@ -290,10 +298,15 @@ void WriteService(const sim::ServiceLevel& level, FieldWriter& out) {
   out.Flag("first_hop", level.is_first);
   out.Text("requests", sim::kRequestKindNames[static_cast<std::size_t>(level.kind)]);
   if (!level.region.empty()) out.Text("region", level.region);
-  out.Whole("available_ppm", level.available_per_billion() / 1000);
+  if (!level.receiver.empty()) out.Text("receiver", level.receiver);
+  out.Key("available_ppm");
+  level.is_measured() ? out.NumberAsString(std::uint64_t{level.available_per_billion() / 1000}) : out.Null();
+  out.Whole("served", level.answered);
+  out.Whole("failed", level.given_up);
+  out.Whole("excused", level.excused);
   out.Time("longest_outage_ns", level.Longest().length());
   out.Time("unserved_ns", level.unserved);
-  out.Time("unknown_ns", level.unknown);
+  out.Time("unknown_ns", {});
   out.Key("outages");
   out.BeginArray();
   for (const sim::Outage& outage : level.outages) {
@@ -316,6 +329,7 @@ LabelledLines DescribeService(const sim::Plan& plan, const Summary& summary, con
     lines.emplace_back("latency", absl::StrJoin(triple, ", ", [](std::string* text, const Reading& reading) {
                          absl::StrAppend(text, std::string(reading.figure->grid.column), " ", ReadingText(reading));
                        }));
+    service_report::AddSlowest(summary, "", lines);
   }
   return lines;
 }
@@ -340,6 +354,8 @@ void WriteLevels(const sim::Report& report, FieldWriter& out) {
     out.BeginArray();
     for (const sim::ServiceLevel& level : report.levels->services) service_report::WriteService(level, out);
     out.EndArray();
+    WriteSlowest(report.levels->waits, out);
+    WriteToldWait("longest_wait", report, out);
   }
   out.Key("figures");
   out.BeginObject();

@@ -1,5 +1,6 @@
 #include "tools/views/span_report.h"
 
+#include <algorithm>
 #include <chrono>
 #include <string>
 
@@ -30,6 +31,15 @@ std::string LossText(const SpanTotals& totals) {
   if (totals.unknown > 0) absl::StrAppend(&text, "; ", Grouped(totals.unknown), " unknown");
   return absl::StrCat(text, "; ", Grouped(totals.incomplete_traces), " of ", Count(totals.traces, "trace"),
                       " incomplete");
+}
+
+constexpr const char* kNoCopyIsLeft =
+    "no protocol can keep a span if cluster.disk.budget lets faults destroy all its copies";
+
+std::uint64_t LostByCluster(const SpanTotals& totals) {
+  std::uint64_t lost = 0;
+  for (const auto& [cause, spans] : totals.losses) lost += cause.first == "cluster" ? spans : 0;
+  return lost;
 }
 
 std::string StampsText(const SpanTotals& totals) {
@@ -116,14 +126,47 @@ std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan) {
   if (totals.lost > 0 || totals.runs > 1 || totals.ended_at_first_loss > 0) {
     add("  lost        ", LossText(totals), "");
     if (totals.runs > 1) text += LossLines(totals.losses);
-    if (totals.losses.contains({"cluster", "disk_lost"}))
-      add(kIndent, "no protocol can keep a span if cluster.disk.budget lets faults destroy all its copies", "");
+    if (totals.losses.contains({"cluster", "disk_lost"})) add(kIndent, kNoCopyIsLeft, "");
     if (totals.lost > 0) add(kIndent, LossLimitText(totals, plan), "");
   }
   if (totals.duplicated > 0)
     add("  duplicated  ", Count(totals.duplicated, "span") + " reached the backend more than once", "");
-  if (totals.children > 0) add("  timestamps  ", StampsText(totals), StampsLimitText(totals, plan));
+  if (totals.children == 0) return text;
+  if (plan != nullptr && plan->max_clock_skew) {
+    add("  timestamps  ", StampsText(totals), StampsLimitText(totals, plan));
+  } else {
+    add("  timestamps  ", StampsText(totals) + (totals.early_children > 0 ? "; see max_clock_skew" : ""), "");
+  }
   return text;
+}
+
+std::string BackendLossText(const SpanTotals& totals) {
+  if (totals.accounted_lost != totals.lost || totals.ended_at_first_loss > 0) return BriefLossText(totals);
+  const std::uint64_t lost = LostByCluster(totals);
+  return "the backend lost " + (lost == 0 ? "no span" : Count(lost, "span")) +
+         (totals.unknown > 0 ? ", " + Grouped(totals.unknown) + " unknown" : "");
+}
+
+std::string AllowedLossLines(const SpanTotals& totals) {
+  if (totals.accounted_lost != totals.lost || totals.ended_at_first_loss > 0) return SpanLines(totals, nullptr);
+  sim::SpanLosses others = totals.losses;
+  std::erase_if(others, [](const auto& loss) { return loss.first.first == "cluster"; });
+  std::string text = absl::StrCat("  lost        by the backend: ", Grouped(LostByCluster(totals)), " of ",
+                                  Count(totals.spans, "span"));
+  if (LostByCluster(totals) > 0) text += ", after faults that it need not survive";
+  if (totals.losses.contains({"cluster", "disk_lost"})) absl::StrAppend(&text, "\n", kIndent, kNoCopyIsLeft);
+  if (!others.empty()) {
+    const auto& [place, reason] = std::ranges::max_element(others, {}, &sim::SpanLosses::value_type::second)->first;
+    absl::StrAppend(&text, "\n", kIndent, "on the way, which is allowed: ",
+                    Grouped(totals.lost - std::min(totals.lost, LostByCluster(totals))), ", most at ",
+                    scenarios::Printable(place + ": " + reason), "; --verbose lists them");
+  }
+  return text + "\n" +
+         SpanLines({.children = totals.children,
+                    .early_children = totals.early_children,
+                    .most_early = totals.most_early,
+                    .duplicated = totals.duplicated},
+                   nullptr);
 }
 
 void AddSpanTotals(const SpanTotals& totals, const sim::Plan* plan, TestCase& test) {

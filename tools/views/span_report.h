@@ -22,6 +22,9 @@ std::string BriefLossText(const sim::Report& report);
 // The rows `lost` and `timestamps`. Each names the scenario's limit, or else the setting that would be one. `plan` is
 // null if the runs are of several scenarios.
 std::string SpanLines(const SpanTotals& totals, const sim::Plan* plan);
+// For a campaign without a violation, these put the tested backend first.
+std::string BackendLossText(const SpanTotals& totals);
+std::string AllowedLossLines(const SpanTotals& totals);
 // Appends the same to the output of a JUnit case.
 void AddSpanTotals(const SpanTotals& totals, const sim::Plan* plan, TestCase& test);
 // Writes nothing if no run had traces.

@@ -48,11 +48,11 @@ struct DelaysCounted {
 // The service that collectors got from one of the hops after the first.
 struct HopMeasured {
   std::string_view hop;
-  std::uint64_t answered{};  // attempts
+  std::uint64_t answered{};  // exports
   std::uint32_t required_per_billion{};
   std::uint32_t available_per_billion{};  // as in SuccessesCounted
-  std::uint32_t unknown_per_billion{};
   core::Duration outage_from{}, outage_length{};
+  std::uint64_t given_up{};  // exports
 };
 
 }  // namespace facts

@@ -38,9 +38,11 @@ struct SpanDropped {
 // How many spans the application believes it holds, queued or in an unanswered export. Announced after every change.
 struct ExporterLevel {
   std::uint64_t held;
-  bool waits{};    // for the answer to an export
-  bool pauses{};   // with `waits`: it backs off, so no attempt is on its way
-  bool retried{};  // it has just made another attempt, which a refused connection may already have ended
+  bool waits{};              // for the answer to an export
+  bool pauses{};             // with `waits`: it backs off, so no attempt is on its way
+  bool retried{};            // it has just made another attempt, which a refused connection may already have ended
+  core::NodeId receiver{};   // with `waits`: of its last attempt
+  std::uint64_t sequence{};  // likewise
 };
 // The application has received the acknowledgement of this span.
 struct SpanConfirmed {

@@ -49,7 +49,6 @@ struct SuccessesCounted {
   std::uint64_t ended = 0;  // with any result, or with a timeout
   std::uint64_t required_per_billion = 0;
   std::uint32_t available_per_billion = 1'000'000'000;  // the share of the storm without an outage
-  std::uint32_t unknown_per_billion = 0;                // of the storm: it counts as available, but nobody knows
   std::uint64_t excused = 0;                            // failures that are no part of `ended`
   std::string_view operations = "operations";           // the kind that `succeeded` and `ended` count
   std::string_view unavailable = "the cluster was";     // the subject of `available_per_billion`: "writes were"

@@ -26,7 +26,12 @@ std::string FirstLine(const std::string& text) { return text.substr(0, text.find
 
 class FirstScenario : public testing::Test, public harness::Workspace {
  protected:
-  FirstScenario() { std::filesystem::copy_file(Field("first.txtpb"), Path("first.txtpb")); }
+  // Without TCP, a lost export costs a timeout, which outlasts the least time to settle.
+  FirstScenario() {
+    std::filesystem::copy_file(Field("first.txtpb"), Path("over_tcp.txtpb"));
+    std::string text = Read("over_tcp.txtpb");
+    Write("first.txtpb", text.insert(text.find("generated"), R"(transport: "messages" )"));
+  }
 
   [[nodiscard]] std::string Json(int code, const std::string& options) const {
     return Exits(code, "run first.txtpb --format json " + options);
@@ -74,6 +79,7 @@ TEST_F(FirstScenario, IsDecidedByDefault) {
   EXPECT_THAT(Exits(0, "fuzz first.txtpb --runs 40"), HasSubstr("40 as expected  0 violated  0 inconclusive"));
   EXPECT_THAT(Exits(2, "fuzz first.txtpb --runs 40 --set run.settle=10s"), HasSubstr("31 inconclusive"));
   Exits(0, "run first.txtpb --seeds 1..20");
+  Exits(0, "run over_tcp.txtpb --seeds 1..20");
   Exits(0, "run first.txtpb --seeds 1..20 --set traces= --set workload.clients=2 --set workload.timeout=30s");
 }
 
@@ -124,8 +130,8 @@ TEST_F(FirstScenario, EveryReportTellsTheLostSpans) {
   Exits(1, "run --set expect.max_dropped=0% " + lossy);
 
   const std::string total =
-      Found("([0-9][0-9, ]* unacknowledged; [0-9, ]+ traces)", FirstLine(Exits(0, "run --seeds 1..3 " + lossy)));
-  EXPECT_THAT(Exits(0, "fuzz --runs 3 --junit fuzz.xml " + lossy), AllOf(HasSubstr(total), HasSubstr("in 3 runs")));
+      "allowed: " + Found("([0-9][0-9,]*) unacknowledged", FirstLine(Exits(0, "run --seeds 1..3 " + lossy)));
+  EXPECT_THAT(Exits(0, "fuzz --runs 3 --junit fuzz.xml " + lossy), HasSubstr(total));
   EXPECT_THAT(Read("fuzz.xml"), HasSubstr("in 3 runs"));
   EXPECT_THAT(Exits(0, "merge found"), HasSubstr(total));
   EXPECT_THAT(Exits(0, "fuzz --runs 1 --corpus one --format json " + lossy), HasSubstr(R"("lost":"658")"));

@@ -132,7 +132,7 @@ TEST_F(Newcomer, EveryFieldHasADescription) {
 
 TEST_F(Newcomer, AReportInAPipeIsBrief) {
   const std::string report = Exits(0, "run s.txtpb");
-  EXPECT_THAT(report, AllOf(HasSubstr("gossip, 3 collectors"), ContainsRegex("causality +holds"), HasSubstr("digest"),
+  EXPECT_THAT(report, AllOf(HasSubstr("gossip, 3 collectors"), HasSubstr("of them of causality"), HasSubstr("digest"),
                             ContainsRegex("[0-9],[0-9]{3} events"), Not(HasSubstr("announced"))));
   EXPECT_LT(std::ranges::count(report, '\n'), 13);
 }
@@ -171,7 +171,7 @@ TEST_F(Newcomer, ExplainTakesAFolderAndARunThatHolds) {
   EXPECT_THAT(Exits(0, "explain found/latest --no-odds"), HasSubstr("trace-completeness"));
   Exits(0, "view found/latest --as svg -o a.svg");
   Exits(0, "run s.txtpb --save holds.seed");
-  EXPECT_THAT(Exits(0, "explain holds.seed"), HasSubstr("crash"));
+  EXPECT_THAT(Exits(0, "explain holds.seed"), AllOf(HasSubstr("the span was stored"), HasSubstr("touched by")));
 }
 
 }  // namespace

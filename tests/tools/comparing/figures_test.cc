@@ -194,8 +194,8 @@ class FiguresOfCommands : public testing::Test, public harness::Workspace {
 TEST_F(FiguresOfCommands, ARunSaysHowLateItsSpansWereAndWhere) {
   for (const std::string seeds : {"", " --seeds 1..2"}) {
     EXPECT_THAT(Exits(0, "run regions.txtpb" + seeds),
-                AllOf(ContainsRegex("\n  delay +median/p99/max: acknowledged [0-9.]+/[5-9][0-9.]+/[5-9][0-9.]+ s, "
-                                    "stored [^\n]*, on all nodes [^\n]*; worst in ap\n"),
+                AllOf(ContainsRegex("\n  delay +median/p99/max: [^\n]*stored [0-9.]+/[5-9][0-9.]+/[5-9][0-9.]+ s, "
+                                    "on all nodes [^\n]*; worst in ap\n"),
                       ContainsRegex("outage +in ap, no export was accepted for"), HasSubstr("expect.max_delay")));
   }
   const std::string json = Json(0, "run regions.txtpb");

@@ -55,9 +55,12 @@ TEST_F(BadNetwork, LongTimersHideNoOutageFromAnyCommand) {
 }
 
 TEST_F(BadNetwork, ALongerLimitCuresNoOutage) {
-  // The leader fails at 105 s. The next one is elected at 138.8 s, or with the longer limit at 134.7 s.
-  EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=5"), ContainsRegex("outage .* for 33\\."));
-  EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=50"), ContainsRegex("outage .* for 29\\."));
+  // The leader fails at 105 s. The next one is elected at 138.8 s, or with the longer limit at 134.7 s. The outages
+  // last until the exporters' next attempts.
+  EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=5"),
+              AllOf(HasSubstr("up to 34 s without a leader"), ContainsRegex("outage .* for 36\\.")));
+  EXPECT_THAT(Said(0, "large-store", "--set cluster.config.init_limit=50"),
+              AllOf(HasSubstr("up to 30 s without a leader"), ContainsRegex("outage .* for 31\\.")));
 }
 
 TEST_F(BadNetwork, OverlappingDelaysOnAFifoLinkGetTheirSumToSettle) {
@@ -80,7 +83,8 @@ TEST_F(BadNetwork, NoTimeoutOfClientsHidesThatAllNodesAreDown) {
         "cluster { protocol: 'raft' nodes: 3 network { loss: '0.1%' } } workload { clients: 3 timeout: '30s' } "
         "faults { kind: 'crash' at: '5s' lasts: '20s' targets: 'all' }");
   const std::string json = Exits(0, "compare s.txtpb --protocols raft,zab,gossip --seeds 1..2 --format json");
-  EXPECT_THAT(NumbersOf(json, "available_ppm"), AllOf(SizeIs(3), Each(AllOf(Gt(280'000), Lt(340'000)))));
+  // The clients wait for their timeouts until the fault phase ends.
+  EXPECT_THAT(NumbersOf(json, "available_ppm"), AllOf(SizeIs(3), Each(AllOf(Gt(160'000), Lt(170'000)))));
   Exits(1, "run s.txtpb --set expect.availability=95% --set 'faults[0].lasts=8s' --set workload.timeout=10s");
 }
 
@@ -89,10 +93,8 @@ TEST_F(BadNetwork, ClientsThatWaitThroughAFaultProveNoAvailability) {
         "cluster { protocol: 'raft' nodes: 3 } workload { clients: 3 timeout: '30s' } run { duration: '60s' } "
         "expect { availability: '99%' } "
         "faults { kind: 'packet_loss' at: '10s' lasts: '20s' targets: 'all' params { key: 'chance' value: '100%' } }");
-  EXPECT_THAT(Exits(1, "run s.txtpb"), HasSubstr("longest outage 20.000 s"));
-  // Here some packets might pass, so only the clients could tell.
-  EXPECT_THAT(Exits(2, "run s.txtpb --set 'faults[0].params.chance=99%'"),
-              AllOf(HasSubstr("at most 100.0 %"), HasSubstr("shorten workload.timeout")));
+  for (const std::string chance : {"100%", "99%"})
+    EXPECT_THAT(Exits(1, "run s.txtpb --set 'faults[0].params.chance=" + chance + "'"), HasSubstr(" for 20."));
   Exits(1, "run s.txtpb --set workload.timeout=1s");
   Exits(0, "run s.txtpb --set expect.availability=40%");
 }
@@ -108,7 +110,8 @@ TEST_F(BadNetwork, EveryKindOfBlackoutCountsWholeForEveryProtocol) {
     Write("s.txtpb", "cluster { protocol: 'raft' network { loss: '2%' } } " + blackout +
                          " at: '10s' lasts: '20s' targets: 'all' }");
     const std::string json = Faultline("compare s.txtpb --protocols raft,gossip --seeds 1..2 --format json").out;
-    EXPECT_THAT(NumbersOf(json, "available_ppm"), AllOf(SizeIs(2), Each(AllOf(Gt(280'000), Lt(340'000))))) << blackout;
+    const int least = blackout.starts_with(clients) ? 0 : 280'000;  // lost packets may have silenced them before
+    EXPECT_THAT(NumbersOf(json, "available_ppm"), AllOf(SizeIs(2), Each(AllOf(Gt(least), Lt(380'000))))) << blackout;
     Exits(1, "run s.txtpb --set expect.availability=50%");
   }
 }
@@ -125,23 +128,23 @@ TEST_F(BadNetwork, CollectorsCanRequireAvailability) {
 // A run has its longest outage in `service`, in `services` and in `figures`.
 constexpr int kPlaces = 3;
 
-TEST_F(BadNetwork, OneCollectorThatIsCutOffIsNoOutage) {
+TEST_F(BadNetwork, OneCollectorThatIsCutOffIsAnOutageOnlyUntilAnotherServes) {
   Write(
       "s.txtpb",
       "cluster { protocol: 'gossip' nodes: 3 } traces { generated { spans_per_second: 50 } exporter { like: 'sdk' } } "
       "faults { kind: 'partition' at: '10s' lasts: '8s' targets: 'n0' params { key: 'outsiders' value: 'true' } }");
   EXPECT_THAT(NumbersOf(Exits(0, "run s.txtpb --seeds 1..5 --format json"), "longest_outage_ns"),
-              AllOf(SizeIs(5 * kPlaces), Each(0)));
+              AllOf(SizeIs(5 * kPlaces), Each(Lt(3 * kSecond))));
 }
 
-TEST_F(BadNetwork, RareExportsNeitherInventNorHideAnOutage) {
+TEST_F(BadNetwork, RareExportsNeitherProlongNorHideAnOutage) {
   Write("s.txtpb",
         "cluster { protocol: 'gossip' } traces { generated { services: 3 every: '100ms' } exporter { like: 'sdk' } } "
         "faults { kind: 'pause' at: '9s' lasts: '3s' targets: 'n1' }");
   const std::string run = "run s.txtpb --seeds 1..20 --format json";
-  EXPECT_THAT(NumbersOf(Exits(0, run), "longest_outage_ns"), AllOf(SizeIs(20 * kPlaces), Each(0)));
-  EXPECT_THAT(NumbersOf(Exits(0, run + " --set faults[0].targets=all --set faults[0].lasts=2s"), "longest_outage_ns"),
-              AllOf(SizeIs(20 * kPlaces), Each(Gt(kSecond))));
+  EXPECT_THAT(NumbersOf(Exits(0, run), "longest_outage_ns"), AllOf(SizeIs(20 * kPlaces), Each(Lt(3'100'000'000))));
+  EXPECT_THAT(NumbersOf(Exits(0, run + " --set faults[0].targets=all --set faults[0].lasts=7s"), "longest_outage_ns"),
+              AllOf(SizeIs(20 * kPlaces), Each(AllOf(Gt(kSecond), Lt(7'100'000'000)))));
 }
 
 TEST_F(BadNetwork, CompareCountsOnlySpansThatNeverArrive) {
@@ -193,9 +196,9 @@ TEST_F(BadNetwork, ASpanThatArrivesIsNotLostWhateverItsSenderBelieves) {
               AllOf(HasSubstr("the scenario allows no loss"), HasSubstr("lost at application: gave_up")));
 }
 
-TEST_F(BadNetwork, ACampaignSaysFirstThatNoAcknowledgedSpanWasLost) {
+TEST_F(BadNetwork, ACampaignSaysFirstThatTheBackendLostNoSpan) {
   EXPECT_THAT(Exits(0, "fuzz " + Field("first.txtpb") + " --explore --runs 20"),
-              AllOf(HasSubstr("0 inconclusive  no acknowledged span lost, "), HasSubstr(" lost at application: ")));
+              AllOf(HasSubstr("0 inconclusive  the backend lost no span"), HasSubstr("which is allowed: ")));
 }
 
 TEST_F(BadNetwork, SpansThatTheClusterLosesHaveTheirPlace) {

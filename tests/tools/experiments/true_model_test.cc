@@ -146,7 +146,7 @@ TEST_F(TrueModel, ASeedFileKeepsTheEditionOfItsModel) {
   Exits(0, "run " + silent_backend_ + " --save new.seed");
   EXPECT_THAT(Exits(0, "replay new.seed"), HasSubstr("REPRODUCED"));
   EXPECT_THAT(Exits(0, "replay " + Field("silent-backend-0.4.0.seed")), HasSubstr("REPRODUCED"));
-  Write("later.seed", absl::StrReplaceAll(Read("new.seed"), {{"model: 3", "model: 4"}}));
+  Write("later.seed", absl::StrReplaceAll(Read("new.seed"), {{"model: 4", "model: 5"}}));
   EXPECT_THAT(Exits(3, "replay later.seed"), HasSubstr("newer than this program"));
 }
 
@@ -185,7 +185,8 @@ TEST_F(TrueModel, TheDefaultFaultPhaseGrowsToHoldALateFault) {
                       faults { kind: "crash" at: "2m" lasts: "10s" })");
   EXPECT_THAT(NumbersOf(Json("s.txtpb --save s.seed"), "storm_ns"), ElementsAre(130 * kSecond));
   EXPECT_THAT(Exits(0, "replay s.seed"), HasSubstr("REPRODUCED"));
-  EXPECT_THAT(NumbersOf(Json("s.txtpb --set 'faults[0].at=25s'"), "storm_ns"), ElementsAre(30 * kSecond));
+  EXPECT_THAT(NumbersOf(Json("s.txtpb --set 'faults[0].at=25s'"), "storm_ns"), ElementsAre(35 * kSecond));
+  EXPECT_THAT(NumbersOf(Json("s.txtpb --set 'faults[0].at=15s'"), "storm_ns"), ElementsAre(30 * kSecond));
   EXPECT_THAT(Exits(3, "run s.txtpb --set run.duration=1m"), HasSubstr("run.duration"));
 }
 

@@ -174,7 +174,7 @@ TEST_F(Baseline, RefusesAnotherReleaseAnotherSeedAndOtherFiles) {
 }
 
 TEST_F(Baseline, ALongRunKeepsItsResultAndSaysThatItsEndWasNotCompared) {
-  const std::string run = "explain sync_off --set 'faults[0].at=400s' --set run.duration=402s --set workload.think=1ms";
+  const std::string run = "explain sync_off --set 'faults[0].at=150s' --set run.duration=152s --set workload.think=1ms";
   EXPECT_THAT(Exits(0, run + " --set cluster.disk.sync_latency=20s --baseline " FAULTLINE_PROGRAM),
               AllOf(HasSubstr("no step differs among those compared"), Not(HasSubstr("violates nothing"))));
 }

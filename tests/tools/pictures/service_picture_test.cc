@@ -169,10 +169,9 @@ TEST(ServiceChart, ReadsAndWritesHaveTheirOwnLatenciesAndOutages) {
   MadeUpRun run(kClients);
   run.recorder.OnAttempt({"cluster", true, sim::RequestKind::kRead, 0, 10s, 10'005ms, Outcome::kServed});
   run.recorder.OnAttempt({"cluster", true, sim::RequestKind::kWrite, 0, 10s, 10'001ms, Outcome::kFailed});
-  run.report.levels->services = {
-      {.hop = "cluster", .is_first = true, .outages = {{1s, 3s}}},
-      {.hop = "cluster", .is_first = true, .kind = sim::RequestKind::kRead, .outages = {{1s, 3s}}},
-      {.hop = "cluster", .is_first = true, .kind = sim::RequestKind::kWrite, .outages = {{1s, 3s}, {10s, 30s}}}};
+  run.report.levels->services = {{{"cluster", true}, {{1s, 3s}}},
+                                 {{"cluster", true, sim::RequestKind::kRead}, {{1s, 3s}}},
+                                 {{"cluster", true, sim::RequestKind::kWrite}, {{1s, 3s}, {10s, 30s}}}};
   const ServiceChart chart = ChartOf({run.Pictured()});
   EXPECT_THAT(LabelsOf(chart, "Latency of reads"), ElementsAre("up to 5 ms"));
   EXPECT_THAT(LabelsOf(chart, "Latency of writes"), ElementsAre("1 failed"));
@@ -261,7 +260,7 @@ TEST(ServicePicture, CountsTheSpansOfTheReportBehindAGateway) {
   EXPECT_EQ(picture.runs.front().digest, core::ToHex(report.digest));
   EXPECT_THAT(
       LabelsOf(ChartOfService(picture), "Outages"),
-      testing::UnorderedElementsAre("exports to backend unserved for 20 s", StartsWith("exports to gateway unserved")));
+      testing::UnorderedElementsAre("exports to backend unserved for 34 s", StartsWith("exports to gateway unserved")));
 }
 
 TEST(ServicePicture, IsTheSvgOfARunThatHoldsUnlessAStoryIsAskedFor) {

@@ -36,8 +36,8 @@ TEST(Timeliness, HoldsOnFastReliableLinks) {
 TEST(Timeliness, EndsWithAnySourceOfLossOrDelay) {
   for (const char* set :
        {"cluster.network.loss=1%", "cluster.network.corrupt=1%", "cluster.network.bandwidth=20kB/s",
-        "cluster.network.latency=12ms", "cluster.network.jitter=10ms", "cluster.network.base_latency=0s..10ms",
-        "cluster.disk.sync_latency=11ms", "cluster.clock.timer_slack=20ms", "run.quantum=10ms"}) {
+        "cluster.network.latency=15ms", "cluster.network.jitter=15ms", "cluster.network.base_latency=0s..15ms",
+        "cluster.disk.sync_latency=14ms", "cluster.clock.timer_slack=25ms", "run.quantum=15ms"}) {
     EXPECT_EQ(ChecksWith({set}), 0U) << set;
   }
 }

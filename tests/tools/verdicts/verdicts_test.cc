@@ -30,7 +30,7 @@ TEST(Verdicts, ThreeRegionsOfWhichOneIsCutOffNeedTimeoutsAboveARoundTrip) {
   EXPECT_EQ(hasty.code, 1) << hasty.out;
   EXPECT_THAT(hasty.out, HasSubstr("VIOLATED  majority-serves"));
   EXPECT_THAT(hasty.out, HasSubstr("longest outage"));
-  EXPECT_THAT(hasty.out, HasSubstr("if the run continues to its end, no client is served for 20."));
+  EXPECT_THAT(hasty.out, HasSubstr("if the run continues to its end, no client is served for 22."));
   const std::string remedy = "--set cluster.config.election_timeout=1.2s..2.4s";
   EXPECT_THAT(hasty.out, HasSubstr("election_timeout is too short"));
   EXPECT_THAT(hasty.out, HasSubstr("try " + remedy));
