@@ -74,7 +74,7 @@ work() {
 # Two ninjas in one folder would overwrite each other's objects.
 lock() {
   if command -v flock >/dev/null; then
-    exec 9>"$root/build/lock"
+    exec 9>"$folder.lock"
     if ! flock -n 9; then
       say "$label$name: waiting for another build in this folder"
       flock 9
