@@ -4,6 +4,13 @@
 
 namespace tools {
 
+std::vector<sim::NotJudged> LeftOutOf(const sim::Report& report) {
+  std::vector<sim::NotJudged> list = report.not_judged;
+  if (const sim::Assumption* broken = report.spread_broken.value_or(nullptr))
+    list.push_back({sim::kTimeBoundOfSpans, broken});
+  return list;
+}
+
 std::string_view RuleTotal::CommonestNeed() const {
   const auto most = std::ranges::max_element(needs, {}, [](const auto& need) { return need.second; });
   return most == needs.end() ? std::string_view() : most->first;

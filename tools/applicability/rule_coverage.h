@@ -9,10 +9,14 @@
 #include <map>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "sim/report.h"
 
 namespace tools {
+
+// Report::not_judged, and the time bound of spans if the run lacks it.
+std::vector<sim::NotJudged> LeftOutOf(const sim::Report& report);
 
 struct RuleTotal {
   std::uint64_t runs = 0;

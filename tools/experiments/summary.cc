@@ -110,6 +110,7 @@ void Summary::Add(const sim::Report& report) {
   demands[""].Add(report.seed, report);
   parameters.Add(report.drawn);
   rules.Add(report);
+  if (!left_out && !report.configuration) left_out = LeftOutOf(report);
   if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
   core::Absorb(digests, report.digest);
   for (const sim::Note& note : report.notes) ++notes[note];

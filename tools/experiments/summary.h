@@ -90,6 +90,7 @@ struct Summary {
   DemandTotals demands{};  // of its one target, which has no name
   LevelTotals levels{};
   RuleCoverage rules{};
+  std::optional<std::vector<sim::NotJudged>> left_out{};  // of the first run, unless it drew its settings
 
   void Add(const sim::Report& report);
   // The part of Add that figures are read from.

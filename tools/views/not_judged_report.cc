@@ -36,6 +36,17 @@ class Groups {
     }
     return text;
   }
+  // Counts them, and gives the commonest need.
+  [[nodiscard]] std::string CountedLine() const {
+    std::size_t all = 0;
+    for (const Group& group : groups_) all += group.invariants.size();
+    if (all <= 1) return Lines();
+    const Group& most =
+        *std::ranges::max_element(groups_, {}, [](const Group& group) { return group.invariants.size(); });
+    const std::size_t size = most.invariants.size();
+    const std::string who = size == all ? ": they need " : "; " + Grouped(size) + (size == 1 ? " needs " : " need ");
+    return LabelledParagraph("not judged", Count(all, "rule") + who + std::string(most.need));
+  }
 
  private:
   struct Group {
@@ -44,13 +55,6 @@ class Groups {
   };
   std::vector<Group> groups_;
 };
-
-std::vector<sim::NotJudged> WithTimeBound(const sim::Report& report) {
-  std::vector<sim::NotJudged> list = report.not_judged;
-  if (const sim::Assumption* broken = report.spread_broken.value_or(nullptr))
-    list.push_back({sim::kTimeBoundOfSpans, broken});
-  return list;
-}
 
 std::string WhyIdle(const std::string& name) {
   const invariants::Invariant* invariant = invariants::Find(name);
@@ -79,6 +83,32 @@ std::string SeldomLines(const RuleCoverage& coverage, bool verbose) {
   return text;
 }
 
+// Without a plan, it names no remedy.
+std::string LinesWithRemedy(std::vector<sim::NotJudged> left_out, const sim::Plan* plan) {
+  std::erase_if(left_out, [](const sim::NotJudged& one) {
+    return one.broken == nullptr || one.broken->of != sim::Assumption::Of::kSetting;
+  });
+  Groups without_remedy;
+  std::set<std::string> counted, named;
+  for (const sim::NotJudged& one : left_out) {
+    if (plan != nullptr && SettingsThatMeet(*one.broken, *plan).empty() && named.insert(one.invariant).second)
+      without_remedy.Add(one.broken->need, one.invariant);
+  }
+  for (const sim::NotJudged& one : left_out) {
+    if (!named.contains(one.invariant)) counted.insert(one.invariant);
+  }
+  if (counted.empty()) return without_remedy.Lines();
+  const Remedy remedy = plan == nullptr ? Remedy{} : BestRemedy(left_out, *plan);
+  std::string text = counted.size() == 1 ? *counted.begin() : Count(counted.size(), "rule");
+  if (remedy.invariants == 0)
+    return LabelledParagraph("not judged", text + "; --verbose says why") + without_remedy.Lines();
+  const std::string back = remedy.invariants < counted.size() ? "back " + Grouped(remedy.invariants)
+                           : counted.size() == 1              ? "it back"
+                                                              : "them back";
+  absl::StrAppend(&text, "; --set ", absl::StrJoin(remedy.settings, " --set "), " brings ", back);
+  return LabelledParagraph("not judged", text) + without_remedy.Lines();
+}
+
 }  // namespace
 }  // namespace not_judged_report
 
@@ -98,7 +128,7 @@ std::string LabelledParagraph(std::string_view label, const std::string& text) {
 std::string NotJudgedLines(const sim::Report& report) {
   not_judged_report::Groups groups;
   std::string idle;
-  for (const auto& [invariant, broken] : not_judged_report::WithTimeBound(report)) {
+  for (const auto& [invariant, broken] : LeftOutOf(report)) {
     if (broken != nullptr) {
       groups.Add(broken->need, invariant);
     } else if (!report.violation) {
@@ -110,29 +140,18 @@ std::string NotJudgedLines(const sim::Report& report) {
 
 // The plan of a swarm lacks the settings that the seed has drawn.
 std::string BriefNotJudgedLines(const sim::Plan& plan, const sim::Report& report) {
-  std::vector<sim::NotJudged> left_out = not_judged_report::WithTimeBound(report);
-  std::erase_if(left_out, [](const sim::NotJudged& one) {
-    return one.broken == nullptr || one.broken->of != sim::Assumption::Of::kSetting;
+  return not_judged_report::LinesWithRemedy(LeftOutOf(report), report.configuration ? nullptr : &plan);
+}
+
+std::string BriefNotJudgedLines(const sim::Plan& plan, const Summary& summary) {
+  if (!summary.left_out) return NotJudgedLines(summary.rules, false);
+  std::vector<sim::NotJudged> left_out = *summary.left_out;
+  std::erase_if(left_out, [&rules = summary.rules.rules](const sim::NotJudged& one) {
+    const auto rule = rules.find(one.invariant);
+    return rule == rules.end() || !rule->second.IsAlwaysExcluded();
   });
-  not_judged_report::Groups without_remedy;
-  std::set<std::string> counted, named;
-  for (const sim::NotJudged& one : left_out) {
-    if (!report.configuration && SettingsThatMeet(*one.broken, plan).empty() && named.insert(one.invariant).second)
-      without_remedy.Add(one.broken->need, one.invariant);
-  }
-  for (const sim::NotJudged& one : left_out) {
-    if (!named.contains(one.invariant)) counted.insert(one.invariant);
-  }
-  if (counted.empty()) return without_remedy.Lines();
-  const Remedy remedy = report.configuration ? Remedy{} : BestRemedy(left_out, plan);
-  std::string text = counted.size() == 1 ? *counted.begin() : Count(counted.size(), "rule");
-  if (remedy.invariants == 0)
-    return LabelledParagraph("not judged", text + "; --verbose says why") + without_remedy.Lines();
-  const std::string back = remedy.invariants < counted.size() ? "back " + Grouped(remedy.invariants)
-                           : counted.size() == 1              ? "it back"
-                                                              : "them back";
-  absl::StrAppend(&text, "; --set ", absl::StrJoin(remedy.settings, " --set "), " brings ", back);
-  return LabelledParagraph("not judged", text) + without_remedy.Lines();
+  return not_judged_report::LinesWithRemedy(std::move(left_out), &plan) +
+         not_judged_report::SeldomLines(summary.rules, false);
 }
 
 std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose) {
@@ -140,11 +159,11 @@ std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose) {
   for (const auto& [name, total] : coverage.rules) {
     if (total.IsAlwaysExcluded()) groups.Add(total.CommonestNeed(), name);
   }
-  return groups.Lines() + not_judged_report::SeldomLines(coverage, verbose);
+  return (verbose ? groups.Lines() : groups.CountedLine()) + not_judged_report::SeldomLines(coverage, verbose);
 }
 
 void WriteNotJudged(const sim::Report& report, FieldWriter& out) {
-  const std::vector<sim::NotJudged> list = not_judged_report::WithTimeBound(report);
+  const std::vector<sim::NotJudged> list = LeftOutOf(report);
   if (list.empty()) return;
   out.Key("not_judged");
   out.BeginArray();

@@ -6,6 +6,7 @@
 
 #include "sim/report.h"
 #include "tools/applicability/rule_coverage.h"
+#include "tools/experiments/summary.h"
 #include "tools/views/json_fields.h"
 
 namespace tools {
@@ -19,6 +20,8 @@ std::string NotJudgedLines(const sim::Report& report);
 // Counts those that the settings exclude, and names a setting that brings some back. Others keep their lines.
 std::string BriefNotJudgedLines(const sim::Plan& plan, const sim::Report& report);
 // The same for the invariants that the settings kept from all runs, and then those that judged few runs.
+std::string BriefNotJudgedLines(const sim::Plan& plan, const Summary& summary);
+// Likewise for runs of many plans. Without `verbose`, it counts the first kind, and gives their commonest need.
 std::string NotJudgedLines(const RuleCoverage& coverage, bool verbose);
 
 void WriteNotJudged(const sim::Report& report, FieldWriter& out);

@@ -538,7 +538,7 @@ std::string BriefSummaryText(const sim::Plan& plan, const Summary& summary, cons
     }
   }
   return SummaryLine(plan, summary) + FirstLines(violated + inconclusive) +
-         TotalLines(summary, "", summary.violated > 0 ? "" : NotJudgedLines(summary.rules, false), style) +
+         TotalLines(summary, "", summary.violated > 0 ? "" : BriefNotJudgedLines(plan, summary), style) +
          LoadLines(plan, summary) + FirstLines(NoteLines(summary)) + Label("digest") +
          core::ToHex(summary.digests.Finished()) + " of all runs\n";
 }

@@ -38,11 +38,13 @@ class NotJudged : public testing::Test {
 
 TEST_F(NotJudged, IsSaidOfOneRunOfManyAndOfACampaign) {
   const std::string lossy = " --set cluster.network.loss=5%";
-  for (const std::string& out :
-       {Said("run", "--verbose" + lossy), Said("run", "--seeds 1..3" + lossy), Said("fuzz", "--runs 3" + lossy)})
+  for (const std::string& out : {Said("run", "--verbose" + lossy), Said("run", "--verbose --seeds 1..3" + lossy),
+                                 Said("fuzz", "--verbose --runs 3" + lossy)})
     EXPECT_THAT(out,
                 ContainsRegex("member-serves[^:]*: they need a[ \n]+cluster.network.loss[ \n]+of[ \n]+at[ \n]+most"));
-  EXPECT_THAT(Said("run", lossy), ContainsRegex("not judged +[0-9]+ rules; --set cluster.network.loss=0% brings"));
+  for (const std::string& out : {Said("run", lossy), Said("run", "--seeds 1..3" + lossy)})
+    EXPECT_THAT(out, ContainsRegex("not judged +[0-9]+ rules; --set cluster.network.loss=0% brings"));
+  EXPECT_THAT(Said("fuzz", "--runs 3" + lossy), ContainsRegex("not judged +[0-9]+ rules.* need .*network.loss"));
   EXPECT_THAT(Said("run", "--format json" + lossy),
               HasSubstr(R"({"name":"member-serves","kind":"setting","assumption":"light_loss","needs":")"));
   EXPECT_THAT(Said("fuzz", "--runs 3 --format json" + lossy),
@@ -73,7 +75,7 @@ TEST(TimeBoundOfSpans, IsNamedOnlyIfTheRunLacksIt) {
   EXPECT_THAT(said("--format json --set cluster.network.bandwidth=1GB/s"), Not(HasSubstr(bound)));
   EXPECT_THAT(said("--format json --set cluster.network.bandwidth=200kB/s"),
               HasSubstr(bound + R"("kind":"setting","assumption":"short_queues")"));
-  for (const char* seeds : {"--verbose", "--seeds 1..2"})
+  for (const char* seeds : {"--verbose", "--verbose --seeds 1..2"})
     EXPECT_THAT(said(std::string("--set cluster.network.loss=6% ") + seeds),
                 HasSubstr("the time bound of trace-completeness: it needs a cluster.network.loss of at most 5 %"));
 }
