@@ -21,11 +21,17 @@ const ServiceLevel* WorstLevel(const std::vector<ServiceLevel>& services, bool i
 bool ServiceGroup::Contains(const ServiceGroup& part) const {
   const bool has_kind = kind == part.kind || (kind == RequestKind::kAny && part.kind != RequestKind::kQuery);
   return is_first == part.is_first && (is_first || hop == part.hop) && has_kind &&
-         (region.empty() || region == part.region) && (receiver.empty() || receiver == part.receiver);
+         (region.empty() || region == part.region) && (receiver.empty() || receiver == part.receiver) &&
+         (sender.empty() || sender == part.sender);
 }
 
 std::string ServiceGroup::PlaceWords() const {
   return !receiver.empty() ? " at " + receiver : region.empty() ? "" : " in " + region;
+}
+
+std::string ServiceGroup::HopWords() const {
+  const std::string& senders = sender.empty() ? region : sender;
+  return (receiver.empty() ? hop : receiver) + (senders.empty() ? "" : " from " + senders);
 }
 
 Outage ServiceLevel::Longest() const {

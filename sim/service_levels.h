@@ -46,6 +46,7 @@ inline constexpr std::string_view kHopOfClients = "cluster";
 
 struct Outage {
   core::Duration from{}, until{};
+  bool is_open = false;  // the run ended at `until`
   [[nodiscard]] core::Duration length() const { return until - from; }
   bool operator==(const Outage&) const = default;
 };
@@ -57,11 +58,14 @@ struct ServiceGroup {
   RequestKind kind = RequestKind::kAny;
   std::string region{};    // of the callers; empty: all of them
   std::string receiver{};  // of callers that cannot use another one: "gateway/0"; empty: all of them
+  std::string sender{};    // the one collector that calls; empty: all of them
 
   // Whether all work of `part` belongs to this group too. The first hop counts as one, whichever receivers it has.
   [[nodiscard]] bool Contains(const ServiceGroup& part) const;
   // " in ap", " at gateway/0", or nothing.
   [[nodiscard]] std::string PlaceWords() const;
+  // Of a later hop: "backend", "sampler/1", "backend from ap" or "backend from gateway/0".
+  [[nodiscard]] std::string HopWords() const;
 };
 
 // The service that one group got; sim/observers/outages.h defines an outage.
@@ -86,9 +90,10 @@ struct WithoutLeader {
   core::Duration total{}, longest{};
 };
 
-// How the spans compare with Plan::max_delay.
+// How the spans compare with Plan::max_delay. With regions, these are the spans of the worst one.
 struct LateSpans {
-  SpanStage stage{};  // that of Plan::delay_until
+  std::optional<std::uint32_t> region{};  // its place in Plan::regions
+  SpanStage stage{};                      // that of Plan::delay_until
   std::uint64_t spans = 0;
   std::uint64_t late = 0;                     // they took longer, or are lost
   std::uint64_t pending = 0;                  // the run ended before their time was up, or their fate is unknown

@@ -1,4 +1,4 @@
-// Span delay: the scenario's share of all spans arrives within its limit, counted in true time from each span's end.
+// Span delay: the scenario's share of each region's spans arrives within its limit, in true time from each span's end.
 //
 // A lost span is late, so dropping the slow spans cannot meet the limit.
 #include <chrono>
@@ -26,10 +26,10 @@ struct SpanDelay {
     if (f.spans == 0) return Ruling::Noted();
     const std::uint64_t allowed = (kBillion - f.required_per_billion) * f.spans / kBillion;
     if (f.late > allowed) {
-      return Ruling::Broken(core::Texts(f.late, " of ", f.spans, " spans were not ", f.stage, " within ",
-                                        core::FormatDuration(f.limit), " of their end (expect.max_delay), ",
-                                        allowed > 0 ? core::Texts("where ", allowed, " may be late; ") : "and ",
-                                        Worst(f)));
+      return Ruling::Broken(
+          core::Texts(f.late, " of ", f.spans, " spans", f.region.empty() ? "" : " from ", f.region, " were not ",
+                      f.stage, " within ", core::FormatDuration(f.limit), " of their end (expect.max_delay), ",
+                      allowed > 0 ? core::Texts("where ", allowed, " may be late; ") : "and ", Worst(f)));
     }
     if (f.late + f.pending > allowed)
       return Ruling::Undecided(core::Texts("the run ended before ", f.pending, " spans were known to be ", f.stage));
@@ -40,7 +40,7 @@ struct SpanDelay {
 void Accepted(Story& story) { story(0, facts::DelaysCounted{100, 1, 0, 990'000'000, std::chrono::seconds(5)}); }
 void Rejected(Story& story) { story(0, facts::DelaysCounted{100, 2, 0, 990'000'000, std::chrono::seconds(5)}); }
 REGISTER_INVARIANT("span-delay", SpanDelay,
-                   "the share expect.delay_share of all spans arrives within expect.max_delay of its end",
+                   "the share expect.delay_share of each region's spans arrives within expect.max_delay of its end",
                    "Beyer et al., The Site Reliability Workbook, ch. 2 (freshness), with the scenario's own limit",
                    facts::DelaysCounted);
 

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <algorithm>
+#include <cstddef>
 #include <optional>
 #include <utility>
 
@@ -21,6 +22,7 @@ class Outages {
   ServiceLevel& level() { return level_; }
   [[nodiscard]] const ServiceLevel& level() const { return level_; }
   [[nodiscard]] bool MayBeOut(core::TrueTime now) const { return now - served_at_ > threshold_; }
+  [[nodiscard]] core::TrueTime unserved_at() const { return unserved_at_; }
 
   // An attempt from `began` was still unserved at `now`.
   void Unserved(core::TrueTime began, core::TrueTime now) {
@@ -34,8 +36,10 @@ class Outages {
     served_at_ = now;
   }
   // The run ends. An open outage lasts for as long as the group was trying.
-  void End(core::Duration storm) {
+  void End(core::Duration storm, core::TrueTime now) {
+    const std::size_t closed = level_.outages.size();
     Served(unserved_at_);
+    if (level_.outages.size() > closed) level_.outages.back().is_open = unserved_at_ == now;
     level_.storm = storm;
     for (const Outage& outage : level_.outages)
       level_.unserved += std::min(outage.until, storm) - std::min(outage.from, storm);

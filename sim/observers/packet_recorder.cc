@@ -48,7 +48,7 @@ void PacketRecorder::EndEvent(const MessageCounts& counts) {
 void PacketRecorder::EndSend(const MessageCounts& counts) {
   if (!before_send_) return;
   Timeline::Fate& fate = packets_.back().fate;
-  fate = Timeline::Fate::kLost;
+  fate = counts.sent > before_send_->sent ? Timeline::Fate::kLost : Timeline::Fate::kStuck;
   if (counts.cut > before_send_->cut) fate = Timeline::Fate::kCut;
   if (counts.corrupted > before_send_->corrupted) fate = Timeline::Fate::kCorrupted;
   if (counts.overflowed > before_send_->overflowed) fate = Timeline::Fate::kOverflowed;

@@ -31,10 +31,26 @@ struct Timeline {
     std::vector<Entry> entries{};    // one for each line
   };
 
-  enum class Fate : std::uint8_t { kDelivered, kInFlight, kLost, kCut, kCorrupted, kOverflowed, kDead, kKilled };
-  static constexpr std::array<std::string_view, 8> kFateNames{
-      "delivered", "still in flight",         "lost by the link",           "cut by a partition",
-      "corrupted", "dropped by a full queue", "lost: the receiver is down", "lost in flight by a fault"};
+  enum class Fate : std::uint8_t {
+    kDelivered,
+    kInFlight,
+    kLost,
+    kCut,
+    kCorrupted,
+    kOverflowed,
+    kDead,
+    kKilled,
+    kStuck
+  };
+  static constexpr std::array<std::string_view, 9> kFateNames{"delivered",
+                                                              "still in flight",
+                                                              "lost by the link",
+                                                              "cut by a partition",
+                                                              "corrupted",
+                                                              "dropped by a full queue",
+                                                              "lost: the receiver is down",
+                                                              "lost in flight by a fault",
+                                                              "stuck in a silent connection"};
   // A message, a request or a reply. Each copy of a duplicated one is a packet.
   struct Packet {
     Endpoint from = 0;

@@ -62,7 +62,7 @@ WaitLedger::WaitLedger(const Plan& plan, const Physics& physics)
     AddHop({plan.programs ? cluster.name : "backend", 0, physics.members}, true, RequestKind::kQuery, physics);
 }
 
-// Each kind of all callers comes first, then each kind of each region, and then each receiver.
+// Each kind of all callers comes first, then each kind of each region, each receiver, and each sender.
 void WaitLedger::AddHop(const HopPlan& plan, bool is_first, RequestKind kind, const Physics& physics) {
   hops_.push_back({plan, static_cast<std::uint32_t>(groups_.size())});
   core::Duration threshold = threshold_;
@@ -78,6 +78,23 @@ void WaitLedger::AddHop(const HopPlan& plan, bool is_first, RequestKind kind, co
                                                           : plan.name + "/" + std::to_string(member);
     groups_.emplace_back(ServiceGroup{plan.name, is_first, kind, "", name}, threshold);
   }
+  if (plan.senders.size() > 1 || (plan.senders.size() == 1 && plan.senders.front().nodes > 1))
+    AddSenders(threshold, physics);
+}
+
+void WaitLedger::AddSenders(core::Duration threshold, const Physics& physics) {
+  Hop& hop = hops_.back();
+  hop.groups_of_senders.resize(physics.first_application());
+  for (const TierPlan& tier : plan_->tiers) {
+    if (std::ranges::count(hop.senders, tier.first, &HopPlan::Senders::first) == 0) continue;
+    for (std::uint32_t member = 0; member < tier.nodes; ++member) {
+      hop.groups_of_senders[tier.first + member] = static_cast<std::uint32_t>(groups_.size());
+      const std::string region = regions_ == 0 ? "" : plan_->regions[physics.network.region(tier.first + member)].name;
+      groups_.emplace_back(
+          ServiceGroup{hop.name, false, RequestKind::kAny, region, "", tier.name + "/" + std::to_string(member)},
+          threshold);
+    }
+  }
 }
 
 WaitLedger::Groups WaitLedger::GroupsOf(const Work& work, const Physics& physics) const {
@@ -92,6 +109,7 @@ WaitLedger::Groups WaitLedger::GroupsOf(const Work& work, const Physics& physics
   if (regions_ > 0) add_kinds(hop.first_group + (wait_ledger::kKinds * (1 + physics.network.region(work.caller))));
   if (work.is_pinned && hop.nodes > 1 && work.receiver - hop.first < hop.nodes)
     groups.push_back(hop.first_group + (wait_ledger::kKinds * (1 + regions_)) + work.receiver - hop.first);
+  if (!hop.groups_of_senders.empty()) groups.push_back(hop.groups_of_senders[work.caller]);
   return groups;
 }
 
@@ -219,6 +237,17 @@ void WaitLedger::NoteStuck(std::uint32_t group, const Physics& physics) {
   }
 }
 
+// A balancer stops asking a member that has left its list. So that member's outage ends with the last work that waited.
+void WaitLedger::EndOutageIfAbandoned(std::uint32_t group, const Physics& physics) {
+  Outages& outages = groups_[group];
+  if (outages.level().is_first || outages.level().receiver.empty()) return;
+  const auto has_waited = [&](const Work& work) {
+    return work.phase != Phase::kFree && work.wait.began <= outages.unserved_at() &&
+           std::ranges::count(GroupsOf(work, physics), group) > 0;
+  };
+  if (std::ranges::none_of(works_, has_waited)) outages.Served(outages.unserved_at());
+}
+
 void WaitLedger::Serve(Work& work, const Physics& physics) {
   EndAttempt(work, true, {}, physics);
   if (Hop& hop = hops_[work.hop]; hop.started_at > physics.now) {
@@ -228,7 +257,10 @@ void WaitLedger::Serve(Work& work, const Physics& physics) {
   }
   for (const std::uint32_t place : GroupsOf(work, physics)) {
     Outages& group = groups_[place];
-    if (group.MayBeOut(physics.now)) NoteStuck(place, physics);
+    if (group.MayBeOut(physics.now)) {
+      NoteStuck(place, physics);
+      EndOutageIfAbandoned(place, physics);
+    }
     group.Served(physics.now);
     ++group.level().answered;
     group.level().latency.Add(physics.now - work.attempted);
@@ -277,11 +309,13 @@ WaitStep WaitLedger::CauseOfFailure(Work& work, const Physics& physics) {
 // cluster that never answers would pass on any lossy network.
 void WaitLedger::Fail(Work& work, const Physics& physics) {
   constexpr std::size_t kMostTimesKept = 4096;
+  constexpr int kTimeoutsOfStart = 4;  // split votes may repeat the first election
   Caller& caller = callers_[work.caller];
   Hop& hop = hops_[work.hop];
   const Phase phase = work.phase;
   const WaitStep cause = caller.last_failure = CauseOfFailure(work, physics);
-  const bool is_starting = work.attempted < hop.started_at && work.attempted.time_since_epoch() <= plan_->patience &&
+  const bool is_starting = work.attempted < hop.started_at &&
+                           work.attempted.time_since_epoch() <= kTimeoutsOfStart * plan_->patience &&
                            !IsFault(cause.reason.culprit);
   const bool is_on_link = phase == Phase::kToReceiver || phase == Phase::kToCaller;
   const bool is_inside = cause.reason.state != WaitState::kNetwork && !caller.has_failed;
@@ -537,7 +571,7 @@ void WaitLedger::Measure(const Physics& physics, ServiceLevels& levels, ServiceR
     if (whole != nullptr && whole->answered == 0 && group.level().failed > 0)
       group.Unserved(core::TrueTime{}, physics.now);
     NoteStuck(place, physics);
-    group.End(std::min(physics.now, storm_ends_).time_since_epoch());
+    group.End(std::min(physics.now, storm_ends_).time_since_epoch(), physics.now);
     if (place == 0 || group.level().is_measured()) levels.services.push_back(group.level());
   }
   levels.without_leader = troubles_.TimeWithoutLeader(physics.now);

@@ -2,7 +2,8 @@
 // sums.
 //
 // A piece of work is a client's request, a reader's query, or an export at one hop with all its attempts. It belongs to
-// several groups: its hop, and there its kind, its caller's region, and its receiver if it cannot use another.
+// several groups: its hop, and there its kind, its caller's region, its receiver if it cannot use another, and its
+// caller if that is a collector.
 //
 // A failed attempt counts against those groups, unless
 // * the cluster was still starting,
@@ -120,10 +121,12 @@ class WaitLedger {
   };
   struct Hop : HopPlan {
     std::uint32_t first_group = 0;
+    std::vector<std::uint32_t> groups_of_senders{};     // by endpoint; empty: there are no two collectors
     core::TrueTime started_at = core::TrueTime::max();  // with its first answer, or the first fault
   };
 
   void AddHop(const HopPlan& plan, bool is_first, RequestKind kind, const Physics& physics);
+  void AddSenders(core::Duration threshold, const Physics& physics);
   [[nodiscard]] Groups GroupsOf(const Work& work, const Physics& physics) const;
   [[nodiscard]] bool IsRequest(const Work& work) const;
   [[nodiscard]] bool CouldOthersServe(const Work& work, const Physics& physics) const;
@@ -139,6 +142,7 @@ class WaitLedger {
   [[nodiscard]] WaitStep CauseOfFailure(Work& work, const Physics& physics);
   void EndAttempt(Work& work, bool is_served, const WaitStep& next, const Physics& physics);
   void NoteStuck(std::uint32_t group, const Physics& physics);
+  void EndOutageIfAbandoned(std::uint32_t group, const Physics& physics);
   void Finish(Work& work, bool is_served, const Physics& physics);
   void EndExport(std::uint32_t application, bool is_served, const Physics& physics);
   void ExpireQueries(const Physics& physics);

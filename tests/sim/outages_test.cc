@@ -23,7 +23,7 @@ class OutagesOfGroup : public testing::Test {
   void Fail(Duration began, Duration ended) { outages_.Unserved(TrueTime{began}, TrueTime{ended}); }
   void Serve(Duration at) { outages_.Served(TrueTime{at}); }
   const ServiceLevel& After(Duration storm) {
-    outages_.End(storm);
+    outages_.End(storm, TrueTime{storm});
     return outages_.level();
   }
 
@@ -57,6 +57,11 @@ TEST_F(OutagesOfGroup, DoNotBeginWithAnAttemptThatALaterAnswerHasOvertaken) {
 TEST_F(OutagesOfGroup, EndWithTheLastFailureIfNobodyAsksAgain) {
   Fail(10s, 12s);
   EXPECT_THAT(After(100s).outages, ElementsAre(Outage{10s, 12s}));
+}
+
+TEST_F(OutagesOfGroup, AreOpenIfTheRunEndsWhileTheGroupWaits) {
+  Fail(10s, 100s);
+  EXPECT_THAT(After(100s).outages, ElementsAre(Outage{10s, 100s, true}));
 }
 
 TEST_F(OutagesOfGroup, CountOnlyWithinTheFaultPhase) {

@@ -72,8 +72,7 @@ void TellLaterHops(const sim::Plan& plan, const sim::ServiceLevels& levels, inva
   }
   std::ranges::stable_sort(later, {}, &sim::ServiceLevel::available_per_billion);
   for (const sim::ServiceLevel* level : later) {
-    const std::string senders = level->region.empty() ? "" : " from " + level->region;
-    const std::string hop = (level->receiver.empty() ? level->hop : level->receiver) + senders;
+    const std::string hop = level->HopWords();
     story(core::Number(facts::kNobody),
           facts::HopMeasured{hop, level->answered, plan.downstream_availability->parts_per_billion,
                              level->available_per_billion(), level->Longest().from, level->Longest().length(),

@@ -24,7 +24,9 @@ bool HasRunToItsEnd(const sim::Plan& plan, const sim::Report& report) {
 facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& levels) {
   CHECK(plan.max_delay && levels.late_spans && levels.delays);
   const sim::LateSpans& late = *levels.late_spans;
-  const sim::Delays& delays = levels.delays->stages[static_cast<std::size_t>(late.stage)];
+  const sim::SpanDelays::Region* const region = late.region ? &levels.delays->regions[*late.region] : nullptr;
+  const sim::Delays& delays =
+      (region != nullptr ? region->stages : levels.delays->stages)[static_cast<std::size_t>(late.stage)];
   return {.spans = late.spans,
           .late = late.late,
           .pending = late.pending,
@@ -32,7 +34,8 @@ facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& l
           .limit = *plan.max_delay,
           .stage = late.stage == sim::SpanStage::kEverywhere ? "stored everywhere" : std::string_view(plan.delay_until),
           .never = delays.never() - std::min(late.pending, delays.never()) + late.vanished,
-          .longest = delays.LongestEnded()};
+          .longest = delays.LongestEnded(),
+          .region = region != nullptr ? std::string_view(region->name) : ""};
 }
 
 // Lost disks may excuse the protocol, but they do not lift the scenario's own limit. Nor does a short answer.

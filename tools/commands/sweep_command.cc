@@ -152,8 +152,10 @@ void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRa
     return Print(SweepJson(scenario, columns) + "\n");
   }
   const std::string varied = options.vary.empty() ? "variant" : options.vary.substr(0, options.vary.find('='));
-  Print(absl::StrCat(scenario, " by ", varied, ", seeds ", seeds.first, "..", seeds.last, " added up\n",
-                     SweepTable(columns, options.output.verbose)));
+  const std::string runs = seeds.first == seeds.last
+                               ? absl::StrCat("seed ", seeds.first)
+                               : absl::StrCat("seeds ", seeds.first, "..", seeds.last, " added up");
+  Print(absl::StrCat(scenario, " by ", varied, ", ", runs, "\n", SweepTable(columns, options.output.verbose)));
   for (const std::string& note : SweepNotes(columns)) Print("note: " + scenarios::Printable(note) + "\n");
 }
 

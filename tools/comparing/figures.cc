@@ -103,8 +103,23 @@ Value NotArrived(Of of) {
                (kStage == kAcknowledged || unreturned == losses.end() ? 0 : unreturned->second));
 }
 
-Value Available(Of of) { return If(of.service->storm_microseconds > 0, of.service->Available()); }
-Value LongestOutage(Of of) { return If(of.service->storm_microseconds > 0, of.service->longest.length()); }
+// A scope has the figures of its worst group.
+Value Available(Of of) {
+  std::uint64_t least = of.service->Available();
+  for (const ServiceTotal& part : of.levels.services) {
+    if (of.service->Contains(part)) least = std::min(least, part.Available());
+  }
+  return If(of.service->storm_microseconds > 0, least);
+}
+
+sim::Outage LongestOf(Of of) {
+  sim::Outage longest = of.service->longest;
+  for (const ServiceTotal& part : of.levels.services) {
+    if (of.service->Contains(part) && part.longest.length() > longest.length()) longest = part.longest;
+  }
+  return longest;
+}
+Value LongestOutage(Of of) { return If(of.service->storm_microseconds > 0, LongestOf(of).length()); }
 
 Value LeastServed(Of of) {
   Value least;
@@ -758,8 +773,13 @@ class Reader {
     const Value value = figure_.value(of_);
     if (!value) return;
     const bool is_pending = value == kPending;
-    readings_.push_back({&figure_, std::move(scope), is_pending ? Reading::kNever : *value, is_pending,
-                         of_.summary.spans.is_lower_bound() && std::ranges::count(kOfLosses, figure_.name) > 0});
+    readings_.push_back(
+        {&figure_, std::move(scope), is_pending ? Reading::kNever : *value, is_pending, IsLowerBound()});
+  }
+
+  [[nodiscard]] bool IsLowerBound() const {
+    if (figure_.value == &LongestOutage) return LongestOf(of_).is_open;
+    return of_.summary.spans.is_lower_bound() && std::ranges::count(kOfLosses, figure_.name) > 0;
   }
 
   void ReadRegions() {
@@ -778,7 +798,7 @@ class Reader {
     Read("");
     for (const ServiceTotal& service : of_.levels.services) {
       of_.service = &service;
-      if (std::string scope = ScopeOf(service); !scope.empty()) Read(std::move(scope));
+      if (std::string scope = ScopeOf(service); !scope.empty() && service.sender.empty()) Read(std::move(scope));
     }
   }
 
@@ -800,7 +820,12 @@ class Reader {
     for (const sim::DestinationCounts& at : OtherDestinations()) read(at.lost, ".for:" + at.name);
   }
 
+  // Only the steps of stored spans are known, and the slowest hundredth may have none of those.
   void ReadWaitStates() {
+    if (const std::optional<sim::SpanDelays>& delays = of_.levels.delays) {
+      const sim::Delays& stored = delays->stages[static_cast<std::size_t>(kStored)];
+      if (100 * stored.never() > stored.count()) return;
+    }
     std::array<std::uint64_t, sim::kWaitStateNames.size()> times{};
     std::uint64_t sum = 0;
     for (const auto& [reason, time] : of_.levels.waits.OfSlowest()) {

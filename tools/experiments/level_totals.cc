@@ -55,6 +55,7 @@ void AddServices(const sim::Report& report, LevelTotals& totals) {
   AddTimes(service, {service.longest_from, service.longest_from + service.longest}, first_hop);
   if (!report.levels) return;
   for (const sim::ServiceLevel& level : report.levels->services) {
+    if (level.is_first && level.Longest().length() >= first_hop.longest.length()) first_hop.longest = level.Longest();
     ServiceTotal& total = TotalOf(level, totals.services);
     AddTimes(level, level.Longest(), total);
     total.answered += level.answered;

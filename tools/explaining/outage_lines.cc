@@ -30,9 +30,9 @@ std::string ToldOutage::BeginWords() const {
   std::string what = level->hop == sim::kHopOfClients ? "request" : "export to " + scenarios::Printable(level->hop);
   if (level->kind != sim::RequestKind::kAny) what = level->kind == sim::RequestKind::kRead ? "read" : "write";
   if (level->kind == sim::RequestKind::kQuery) what = "query";
-  const bool names_receiver = what.starts_with("export") && !level->receiver.empty();
-  what = names_receiver ? "export to " + scenarios::Printable(level->receiver)
-                        : what + scenarios::Printable(level->PlaceWords());
+  const bool names_collector = what.starts_with("export") && !(level->receiver.empty() && level->sender.empty());
+  what = names_collector ? "export to " + scenarios::Printable(level->HopWords())
+                         : what + scenarios::Printable(level->PlaceWords());
   return "the outage begins: no " + what + " succeeds for " + Rounded(period.length());
 }
 

@@ -228,7 +228,7 @@ class ServiceCharter {
     Series lane{.periods = level.outages};
     if (level.kind == sim::RequestKind::kAny) {
       lane.label = Attempts() + ReceiversOf(level.hop);
-      if (!level.receiver.empty()) lane.label = Attempts() + " to " + level.receiver;
+      if (!level.receiver.empty() || !level.sender.empty()) lane.label = Attempts() + " to " + level.HopWords();
     } else {
       lane.label = sim::kRequestKindNames[static_cast<std::size_t>(level.kind)];
     }
@@ -247,7 +247,7 @@ class ServiceCharter {
   // An outage of the wider level is also one of the narrower, so their totals tell whether they differ.
   static bool Repeats(const sim::ServiceLevel& level, const sim::ServiceLevel& wider) {
     const bool is_wider = &wider != &level && wider.Contains(level);
-    return is_wider && TotalOf(level) - TotalOf(wider) <= TotalOf(level) / 10;
+    return is_wider && TotalOf(level) - TotalOf(wider) <= TotalOf(level) / (level.sender == wider.sender ? 10 : 2);
   }
 
   static core::Duration TotalOf(const sim::ServiceLevel& level) {

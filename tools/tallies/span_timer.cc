@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstddef>
+#include <tuple>
 #include <utility>
 
 #include "invariants/span_ledger.h"
@@ -43,7 +44,8 @@ SpanTimer::SpanTimer(const sim::Plan& plan, Backend backend, sim::ServiceObserve
       first_application_(plan.tiers.empty() ? plan.nodes : plan.tiers.back().first + plan.tiers.back().nodes),
       limited_(span_timer::LimitedStage(plan)),
       ailments_(backend.nodes),
-      delays_(std::max<std::size_t>(plan.regions.size(), 1)) {}
+      delays_(std::max<std::size_t>(plan.regions.size(), 1)),
+      late_(delays_.size()) {}
 
 // --- spans ---------------------------------------------------------------------------
 
@@ -171,16 +173,17 @@ void SpanTimer::Reach(Block& block, sim::SpanStage stage, std::uint64_t spans, c
 void SpanTimer::Count(const Block& block, std::uint32_t bit, const sim::ServiceObserver::Span& span, bool is_late) {
   if (observer_ != nullptr) observer_->OnSpan(span);
   if (span.stage != limited_) return;
-  ++late_.spans;
+  Lateness& of = late_[span.region];
+  ++of.spans;
   if (!is_late) {
-    late_.pending += span.delay == sim::Delays::kNever ? 1 : 0;
-    if (span.delay != sim::Delays::kNever) in_time_.Mark((block.word * kSpansOfBlock) + bit);
+    of.pending += span.delay == sim::Delays::kNever ? 1 : 0;
+    if (span.delay != sim::Delays::kNever) of.in_time.Mark((block.word * kSpansOfBlock) + bit);
     return;
   }
-  ++late_.late;
-  if (span.delay <= latest_delay_) return;
-  latest_delay_ = span.delay;
-  latest_span_ = (block.word * kSpansOfBlock) + bit;
+  ++of.late;
+  if (span.delay <= of.latest_delay) return;
+  of.latest_delay = span.delay;
+  of.latest_span = (block.word * kSpansOfBlock) + bit;
 }
 
 // Frees the block if none of its spans is on its way.
@@ -264,12 +267,30 @@ void SpanTimer::CatchUp(core::TrueTime now) {
 
 void SpanTimer::CountUnreturned(const invariants::SpanSet& lost, const invariants::SpanSet& unknown) {
   if (limited_.value_or(sim::SpanStage::kAcknowledged) == sim::SpanStage::kAcknowledged) return;
-  unknown.ForEach([&](std::uint32_t span) { late_.pending += in_time_.Has(span) ? 1 : 0; });
-  lost.ForEach([&](std::uint32_t span) {
-    late_.late += in_time_.Has(span) ? 1 : 0;
-    ++late_.vanished;
-    latest_span_ = span;
+  for (Lateness& of : late_) {
+    unknown.ForEach([&](std::uint32_t span) { of.pending += of.in_time.Has(span) ? 1 : 0; });
+    lost.ForEach([&](std::uint32_t span) {
+      if (!of.in_time.Has(span)) return;
+      ++of.late;
+      ++of.vanished;
+      of.latest_span = span;
+    });
+  }
+}
+
+// A region that misses the limit comes before one that may yet miss it.
+sim::LateSpans SpanTimer::WorstLateness(const invariants::SpanIndex& index) const {
+  constexpr std::uint64_t kBillion = 1'000'000'000;
+  const auto worst = std::ranges::max_element(late_, {}, [this](const Lateness& of) {
+    const auto share = [&of](std::uint64_t spans) { return spans * kBillion / std::max<std::uint64_t>(of.spans, 1); };
+    const bool misses = of.late * kBillion > (kBillion - plan_.delay_share.parts_per_billion) * of.spans;
+    return std::tuple(misses, share(misses ? of.late : of.late + of.pending), of.spans);
   });
+  sim::LateSpans late = static_cast<const sim::LateSpans&>(*worst);
+  if (late_.size() > 1) late.region = static_cast<std::uint32_t>(worst - late_.begin());
+  if (worst->latest_span != kNone) late.latest = index.ContentOf(worst->latest_span);
+  late.stage = limited_.value_or(sim::SpanStage{});
+  return late;
 }
 
 void SpanTimer::Finish(const invariants::SpanSet& lost, const invariants::SpanIndex& index, core::TrueTime now,
@@ -294,9 +315,7 @@ void SpanTimer::Finish(const invariants::SpanSet& lost, const invariants::SpanIn
     for (std::size_t stage = 0; stage < delays.stages.size(); ++stage) delays.stages[stage].Add(delays_[region][stage]);
     if (delays_.size() > 1) delays.regions.push_back({plan_.regions[region].name, delays_[region]});
   }
-  if (latest_span_ != kNone) late_.latest = index.ContentOf(latest_span_);
-  late_.stage = limited_.value_or(sim::SpanStage{});
-  if (limited_) levels.late_spans = late_;
+  if (limited_) levels.late_spans = WorstLateness(index);
 }
 
 // --- for span_tally.h ----------------------------------------------------------------------

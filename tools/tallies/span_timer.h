@@ -80,6 +80,12 @@ class SpanTimer {
     std::uint32_t lagging = 0;        // the node that last lacked one of them, and so is asked first
     std::vector<std::uint64_t> held;  // by node
   };
+  // The spans of one region, beside the limit.
+  struct Lateness : sim::LateSpans {
+    invariants::SpanSet in_time{};
+    core::Duration latest_delay{};
+    std::uint32_t latest_span = kNone;
+  };
   enum Ailment : std::uint8_t { kDown = 1, kPaused = 2, kRemoved = 4, kOutsideCore = 8 };
 
   Block* BlockOf(std::uint32_t word);
@@ -88,6 +94,7 @@ class SpanTimer {
   void Reach(Block& block, sim::SpanStage stage, std::uint64_t spans, core::TrueTime now);
   void Count(const Block& block, std::uint32_t bit, const sim::ServiceObserver::Span& span, bool is_late);
   void Release(Block& block);
+  [[nodiscard]] sim::LateSpans WorstLateness(const invariants::SpanIndex& index) const;
   void SetAilment(core::NodeId node, Ailment ailment, bool has_it, core::TrueTime now);
   void CatchUp(core::TrueTime now);
 
@@ -112,10 +119,7 @@ class SpanTimer {
   core::TrueTime changed_at_ = core::TrueTime::max();  // of `ailments_`, until CatchUp has looked at them
 
   std::vector<sim::SpanDelays::ByStage> delays_;  // by region
-  sim::LateSpans late_;
-  invariants::SpanSet in_time_;  // with a limit
-  core::Duration latest_delay_{};
-  std::uint32_t latest_span_ = kNone;
+  std::vector<Lateness> late_;                    // likewise
 };
 
 }  // namespace tools

@@ -94,7 +94,9 @@ TableRow RowOf(const Reading& subject, const std::vector<std::vector<Reading>>& 
   for (const std::vector<Reading>& column : columns) {
     const auto reading = std::ranges::find_if(column, is_same);
     if (reading == column.end()) {
-      row.cells.push_back({figure.scopes == Figure::Scopes::kCauses ? "0" : "-"});
+      const auto lost = std::ranges::find(column, "spans_lost", &Reading::Key);
+      const Reading none{&figure, "", 0, false, lost != column.end() && lost->is_lower_bound};
+      row.cells.push_back({figure.scopes == Figure::Scopes::kCauses ? ReadingText(none) : "-"});
       continue;
     }
     row.cells.push_back({ReadingText(*reading)});
@@ -130,7 +132,7 @@ std::string ReadingText(const Reading& reading) {
   if (reading.IsNever()) return reading.is_pending ? "not yet" : "never";
   switch (reading.figure->unit) {
     case Figure::Unit::kTime:
-      return figure_report::TimeText(reading.value);
+      return figure_report::TimeText(reading.value) + (reading.is_lower_bound ? " or more" : "");
     case Figure::Unit::kShare:  // rounded down, so that 100 % means all
       return figure_report::TenthsText(reading.value / figure_report::kThousand) + " %";
     case Figure::Unit::kBytes:

@@ -28,8 +28,10 @@ using sim::RequestKind;
 
 bool HasOutage(const ServiceTotal& service) { return service.longest.length() > core::Duration{}; }
 
-// Callers notice one outage at slightly different times, so a tenth more is no other outage.
+// Callers notice one outage at slightly different times, so a tenth more is no other outage. One collector alone may
+// notice its end a whole back-off later.
 bool IsClearlyWorse(const ServiceTotal& part, const ServiceTotal& whole) {
+  if (part.sender != whole.sender) return part.outage_microseconds > 2 * whole.outage_microseconds;
   const bool is_one_receivers = !part.receiver.empty() && part.longest.length() > 2 * whole.longest.length();
   return HasOutage(part) &&
          (!HasOutage(whole) || is_one_receivers || part.outage_microseconds / 11 * 10 > whole.outage_microseconds);
@@ -38,6 +40,10 @@ bool IsClearlyWorse(const ServiceTotal& part, const ServiceTotal& whole) {
 std::string ShareText(const ServiceTotal& service) {
   const std::uint64_t per_mille = service.Available() / 1000;
   return absl::StrCat(per_mille / 10, ".", per_mille % 10, " %");
+}
+
+std::string LongestText(const ServiceTotal& service) {
+  return Rounded(service.longest.length()) + (service.longest.is_open ? " or more" : "");
 }
 
 std::string GivenUpText(const ServiceTotal& hop) {
@@ -82,8 +88,8 @@ class ServiceWords {
 
   // Of many runs, the time at which one outage began says little.
   [[nodiscard]] std::string When(const ServiceTotal& service) const {
-    if (run_ == nullptr) return "up to " + Rounded(service.longest.length());
-    return Rounded(service.longest.length()) + " from " + Rounded(service.longest.from);
+    if (run_ == nullptr) return "up to " + LongestText(service);
+    return LongestText(service) + " from " + Rounded(service.longest.from);
   }
 
   [[nodiscard]] std::string Sentence(const ServiceTotal& service) const {
@@ -107,8 +113,8 @@ class ServiceWords {
       if (has_exporters_ || !is_worst) {
         lines.emplace_back("outage", Sentence(*group) + "; available " + share);
       } else if (group == &levels_.services.front()) {
-        lines.emplace_back("available", share + ", longest outage " +
-                                            (run_ != nullptr ? When(worst) : Rounded(worst.longest.length())));
+        lines.emplace_back("available",
+                           share + ", longest outage " + (run_ != nullptr ? When(worst) : LongestText(worst)));
       } else {
         lines.emplace_back("available", share + ", " + Sentence(*group));
       }
@@ -127,13 +133,11 @@ class ServiceWords {
       const auto is_harmed = [&](const ServiceTotal& other) {
         return !other.is_first && other.hop == hop.hop && HasOutage(other);
       };
-      const bool is_whole = !hop.is_first && hop.region.empty() && hop.receiver.empty();
+      const bool is_whole = !hop.is_first && hop.HopWords() == hop.hop;
       if (is_whole && std::ranges::none_of(levels_.services, is_harmed))
         flawless.push_back(scenarios::Printable(hop.hop));
       if (std::ranges::count(groups, &hop) == 0) continue;
-      const std::string name =
-          (hop.receiver.empty() ? hop.hop : hop.receiver) + (hop.region.empty() ? "" : " from " + hop.region);
-      lines.emplace_back(std::exchange(label, ""), absl::StrCat(scenarios::Printable(name), ": available ",
+      lines.emplace_back(std::exchange(label, ""), absl::StrCat(scenarios::Printable(hop.HopWords()), ": available ",
                                                                 ShareText(hop), ", ", Sentence(hop), GivenUpText(hop)));
     }
     if (!flawless.empty()) lines.emplace_back(label, absl::StrJoin(flawless, ", ") + ": available 100.0 %, no outage");
@@ -299,6 +303,7 @@ void WriteService(const sim::ServiceLevel& level, FieldWriter& out) {
   out.Text("requests", sim::kRequestKindNames[static_cast<std::size_t>(level.kind)]);
   if (!level.region.empty()) out.Text("region", level.region);
   if (!level.receiver.empty()) out.Text("receiver", level.receiver);
+  if (!level.sender.empty()) out.Text("sender", level.sender);
   out.Key("available_ppm");
   level.is_measured() ? out.NumberAsString(std::uint64_t{level.available_per_billion() / 1000}) : out.Null();
   out.Whole("served", level.answered);
@@ -313,6 +318,7 @@ void WriteService(const sim::ServiceLevel& level, FieldWriter& out) {
     out.BeginObject();
     out.Time("from_ns", outage.from);
     out.Time("until_ns", outage.until);
+    if (outage.is_open) out.Flag("open", true);
     out.EndObject();
   }
   out.EndArray();

@@ -45,7 +45,8 @@ std::string NodeText(const sim::WaitStep& step, const sim::Report& report) {
   const bool is_on_its_way =
       step.reason.state == sim::WaitState::kNetwork || step.reason.state == sim::WaitState::kTimeout;
   if (step.node == UINT32_MAX) return "";
-  return (is_on_its_way ? ", to or from " : ", at ") + NameOfNode(report.node_names, step.node);
+  const bool names_place = WordsOf(step.reason.state).starts_with("at ");
+  return (is_on_its_way ? ", to or from " : names_place ? ", " : ", at ") + NameOfNode(report.node_names, step.node);
 }
 
 std::string WindowText(const sim::FaultWindow& window, const sim::Report& report) {

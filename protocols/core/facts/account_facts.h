@@ -41,8 +41,9 @@ struct DelaysCounted {
   std::uint32_t required_per_billion{};
   core::Duration limit{};
   std::string_view stage = "stored";
-  std::uint64_t never{};     // spans that had not reached that stage at the end
-  core::Duration longest{};  // of the others
+  std::uint64_t never{};      // spans that had not reached that stage at the end
+  core::Duration longest{};   // of the others
+  std::string_view region{};  // of these spans' applications; empty: all
 };
 
 // The service that collectors got from one of the hops after the first.

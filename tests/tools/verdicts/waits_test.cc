@@ -79,6 +79,50 @@ TEST_F(Waits, EachMemberOfABalancerIsAHopOfItsOwn) {
   Exits(0, "run s.txtpb --set 'lb.exporters[0].resolver=' --set 'lb.exporters[0].type=otlp_grpc'");
 }
 
+TEST_F(Waits, AMemberThatLeavesTheBalancersListIsNoLongerOut) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 20 }
+             tiers { name: "lb" like: "collector" exporters { type: "load_balancing" } }
+             tiers { name: "sampler" like: "collector" nodes: 2 } }
+    faults { kind: "shutdown" at: "10s" lasts: "50s" targets: "tier:sampler/0" })");
+  const std::string name = "longest_outage_ns.hop:sampler";
+  EXPECT_LT(Figure(name, "s.txtpb"), 10);
+  EXPECT_GT(Figure(name, "s.txtpb --set 'lb.exporters[0].resolver.type=static'"), 45);
+}
+
+TEST_F(Waits, OtherCollectorsDoNotHideOneThatIsCutOff) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 20 } exporter { like: "collector" }
+             tiers { name: "gateway" nodes: 3 like: "collector" batch {} } }
+    faults { kind: "partition" at: "5s" lasts: "40s" targets: "tier:gateway/0" params { key: "with" value: "backend" } }
+    expect { downstream_availability: "99%" })");
+  EXPECT_THAT(Exits(1, "run s.txtpb"), HasSubstr("the hop to backend from gateway/0 was available for 1"));
+  EXPECT_LT(Figure("available_ppm.hop:backend", "s.txtpb", 1), 0.2);
+  EXPECT_THAT(Exits(0, "explain s.txtpb --set expect="), Not(HasSubstr("lost by the link")));
+  Exits(0, "run s.txtpb --set faults=");
+}
+
+TEST_F(Waits, TheShareOfSpansInTimeHoldsForEachRegion) {
+  Write("s.txtpb", R"(
+    cluster { protocol: "raft" nodes: 5 regions { name: "eu" nodes: 3 } regions { name: "us" nodes: 1 }
+              regions { name: "ap" nodes: 1 } }
+    traces { generated { spans_per_second: 30 } exporter { like: "collector" regional: true } }
+    faults { kind: "partition" at: "10s" lasts: "20s" targets: "zone:ap" params { key: "own_clients" value: "true" } }
+    run { duration: "90s" }
+    expect { max_delay: "5s" delay_share: "88%" })");
+  EXPECT_THAT(Exits(1, "run s.txtpb"), HasSubstr("spans from ap were not stored within 5s"));
+  Exits(0, "run s.txtpb --set expect.delay_share=50%");
+}
+
+TEST_F(Waits, ARepeatedFirstElectionIsPartOfTheStart) {
+  Write("s.txtpb", R"(
+    cluster { protocol: "raft" nodes: 3 }
+    workload { clients: 3 }
+    run { duration: "2s" settle: "2s" }
+    expect { availability: "100%" })");
+  Exits(0, "run s.txtpb --seeds 1..400");
+}
+
 TEST_F(Waits, QueriesAreAKindOfRequest) {
   Write("s.txtpb", R"(
     cluster { protocol: "ring" nodes: 12 }
@@ -157,6 +201,15 @@ TEST_F(Waits, ALostPacketCostsATimeoutOnlyWithoutTcp) {
 TEST_F(Waits, AShareThatWasNotMeasuredIsNotWhole) {
   const std::string json = Exits(2, "run three.txtpb --set run.max_events=5 --format json");
   EXPECT_THAT(json, AllOf(HasSubstr(R"("available_ppm":null)"), Not(HasSubstr(R"("available_ppm":")"))));
+}
+
+TEST_F(Waits, AnOutageThatTheRunCutsOffIsABound) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 20 } }
+    faults { kind: "crash" at: "10s" lasts: "20s" targets: "backend" })");
+  const std::string sweep = "sweep s.txtpb --seed 1 --vary 'faults[0].at=10s,20s'";
+  EXPECT_THAT(Exits(2, sweep + " --set run.settle=1ms"), ContainsRegex("s or more"));
+  EXPECT_THAT(Exits(0, sweep), Not(HasSubstr("or more")));
 }
 
 TEST_F(Waits, AHopThatAcceptsNothingIsNeverAvailable) {
