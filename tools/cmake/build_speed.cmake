@@ -111,9 +111,9 @@ if(FAULTLINE_UNITY)
     endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
-  # The witness sees every span. It includes nearly nothing of the precompiled header.
-  set_source_files_properties(tools/witness/witness.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>
-    SKIP_PRECOMPILE_HEADERS ON)
+  # These see every span. They include little of the precompiled header.
+  set_source_files_properties(tools/witness/witness.cc tools/tallies/span_waits.cc PROPERTIES
+    COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
   # These see every step of a trial of `size`.
   set_source_files_properties(tools/sizing/backlog.cc tools/sizing/gauges.cc tools/sizing/trial_run.cc PROPERTIES
     UNITY_GROUP base)

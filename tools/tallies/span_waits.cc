@@ -1,6 +1,7 @@
 #include "tools/tallies/span_waits.h"
 
 #include <algorithm>
+#include <cstddef>
 #include <span>
 #include <utility>
 
@@ -26,17 +27,10 @@ std::uint32_t SpanWaits::LevelOf(core::NodeId node) const {
 }
 
 SpanWaits::Leg* SpanWaits::WayOf(std::uint32_t span) {
-  if (span < first_span_ || span - first_span_ >= places_.size()) return nullptr;
-  const std::uint32_t place = places_[span - first_span_];
-  return place == kNone ? nullptr : &legs_[place];
-}
-
-// Only if that frees half of them, so that each place is moved about once.
-void SpanWaits::DropDonePlaces() {
-  const auto open = std::ranges::find_if(places_, [](std::uint32_t place) { return place != kNone; });
-  if (open - places_.begin() < places_.end() - open) return;
-  first_span_ += static_cast<std::uint32_t>(open - places_.begin());
-  places_.erase(places_.begin(), open);
+  if (span >= next_span_ || places_[span / kSpansOfBlock] == kNone) return nullptr;
+  Block& block = blocks_[places_[span / kSpansOfBlock]];
+  const std::size_t bit = span % kSpansOfBlock;
+  return ((block.open >> bit) & 1U) == 0 ? nullptr : &block.legs[bit * legs_of_way_];
 }
 
 void SpanWaits::Release(std::uint32_t sent) {
@@ -59,17 +53,21 @@ void SpanWaits::OnExport(std::uint32_t caller, const sim::ExportWait& wait, core
 
 // A recorded trace may repeat a span. Its first end counts.
 void SpanWaits::On(core::NodeId node, const facts::SpanEmitted& f, const Index& index, core::TrueTime now) {
-  if (index.span() < first_span_ + places_.size()) return;
-  if (told_ && told_->high == f.content.high) told_span_ = index.span();
-  if (free_ways_.empty()) {
-    free_ways_.push_back(static_cast<std::uint32_t>(legs_.size()));
-    legs_.resize(legs_.size() + legs_of_way_);
+  const std::uint32_t span = index.span();
+  if (span < next_span_) return;
+  next_span_ = span + 1;
+  if (told_ && told_->high == f.content.high) told_span_ = span;
+  places_.resize((span / kSpansOfBlock) + 1, kNone);
+  if (places_.back() == kNone) {
+    if (free_blocks_.empty()) {
+      free_blocks_.push_back(static_cast<std::uint32_t>(blocks_.size()));
+      blocks_.push_back({0, std::vector<Leg>(std::size_t{kSpansOfBlock} * legs_of_way_)});
+    }
+    places_.back() = free_blocks_.back();
+    free_blocks_.pop_back();
   }
-  if (places_.size() == places_.capacity()) DropDonePlaces();
-  places_.resize(index.span() - first_span_, kNone);
-  places_.push_back(free_ways_.back());
-  free_ways_.pop_back();
-  legs_[places_.back()] = {core::Number(node), kNone, now};
+  blocks_[places_.back()].open |= std::uint64_t{1} << (span % kSpansOfBlock);
+  *WayOf(span) = {core::Number(node), kNone, now};
 }
 
 // A tier may refuse the span, or lose it before its answer. So a later copy replaces the first until its sender is
@@ -161,11 +159,11 @@ void SpanWaits::SumIfComplete(std::uint32_t span) {
 // Without its export, as after a crash, all that is known of a leg is that the span waited there.
 void SpanWaits::AddSteps(const Leg& leg, core::TrueTime until, bool is_store) {
   using sim::WaitState;
-  const auto add = [&](sim::WaitStep step, core::TrueTime end) {
-    step.length = std::min(end, until) - summed_until_;
-    if (step.length <= core::Duration{}) return;
-    summed_until_ += step.length;
-    steps_.push_back(step);
+  const auto add = [&](const sim::WaitStep& step, core::TrueTime end) {
+    const core::Duration length = std::min(end, until) - summed_until_;
+    if (length <= core::Duration{}) return;
+    summed_until_ += length;
+    steps_.emplace_back(step).length = length;
   };
   const auto in_queue = [&leg](const sim::WaitStep& behind) {
     return sim::WaitStep{{WaitState::kQueue, behind.reason.culprit}, leg.node, {}, behind.struck_at};
@@ -209,11 +207,13 @@ void SpanWaits::Forget(std::uint32_t span) {
   Leg* const way = WayOf(span);
   if (way == nullptr) return;
   for (Leg& leg : std::span(way, legs_of_way_)) Release(std::exchange(leg, {}).sent);
-  free_ways_.push_back(std::exchange(places_[span - first_span_], kNone));
+  std::uint32_t& place = places_[span / kSpansOfBlock];
+  blocks_[place].open &= ~(std::uint64_t{1} << (span % kSpansOfBlock));
+  if (blocks_[place].open == 0) free_blocks_.push_back(std::exchange(place, kNone));
 }
 
 void SpanWaits::Finish(const Index& index, sim::ServiceLevels& levels) {
-  for (std::uint32_t span = first_span_; span < first_span_ + places_.size(); ++span) {
+  for (std::uint32_t span = 0; span < next_span_; ++span) {
     if (const Leg* const way = WayOf(span); way != nullptr && way[legs_of_way_ - 1].node != kNone) Sum(span);
   }
   if (told_wait_) told_wait_->span = index.ContentOf(told_span_);

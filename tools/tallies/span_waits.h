@@ -49,11 +49,16 @@ class SpanWaits final : public sim::ExportObserver {
   void Finish(const Index& index, sim::ServiceLevels& levels);
 
  private:
-  static constexpr std::uint32_t kNone = UINT32_MAX;
+  static constexpr std::uint32_t kNone = UINT32_MAX, kSpansOfBlock = 64;
   struct Leg {
     std::uint32_t node = kNone;  // kNone: the span has not come here
     std::uint32_t sent = kNone;  // its export, in `exports_`
     core::TrueTime arrived{}, held_until{};
+  };
+  // The ways of 64 consecutive spans, which mostly travel together.
+  struct Block {
+    std::uint64_t open = 0;  // a bit for each that is on its way
+    std::vector<Leg> legs;
   };
   struct Export {
     sim::ExportWait wait;
@@ -62,7 +67,6 @@ class SpanWaits final : public sim::ExportObserver {
 
   [[nodiscard]] std::uint32_t LevelOf(core::NodeId node) const;
   Leg* WayOf(std::uint32_t span);
-  void DropDonePlaces();
   void Decide(core::NodeId node, const facts::TraceId& trace, const Index& index, core::TrueTime now);
   void Leave(core::NodeId node, const Index& index, core::TrueTime now);
   void SumIfComplete(std::uint32_t span);
@@ -76,11 +80,11 @@ class SpanWaits final : public sim::ExportObserver {
   std::vector<std::uint32_t> levels_;  // by node up to the applications: 1 + its tier; 0 for a member
   std::uint32_t legs_of_way_;          // of the application, each tier, and the store
 
-  std::vector<std::uint32_t> places_;  // by span from `first_span_`: its first leg, or kNone
-  std::uint32_t first_span_ = 0;       // all earlier ones are done
-  std::vector<Leg> legs_;
+  std::vector<std::uint32_t> places_;  // by the block's number: in `blocks_`, or kNone
+  std::uint32_t next_span_ = 0;
+  std::vector<Block> blocks_;
   std::vector<Export> exports_ = std::vector<Export>(1);
-  std::vector<std::uint32_t> free_ways_, free_exports_;
+  std::vector<std::uint32_t> free_blocks_, free_exports_;
   std::uint32_t last_export_ = 0, last_caller_ = kNone;
   core::TrueTime last_ended_{};
   std::vector<core::TrueTime> decided_at_;  // by trace
