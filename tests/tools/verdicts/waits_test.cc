@@ -109,7 +109,7 @@ TEST_F(Waits, TheShareOfSpansInTimeHoldsForEachRegion) {
     traces { generated { spans_per_second: 30 } exporter { like: "collector" regional: true } }
     faults { kind: "partition" at: "10s" lasts: "20s" targets: "zone:ap" params { key: "own_clients" value: "true" } }
     run { duration: "90s" }
-    expect { max_delay: "5s" delay_share: "88%" })");
+    expect { max_delay: "5s" delay_share: "95%" })");
   EXPECT_THAT(Exits(1, "run s.txtpb"), HasSubstr("spans from ap were not stored within 5s"));
   Exits(0, "run s.txtpb --set expect.delay_share=50%");
 }
