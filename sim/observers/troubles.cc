@@ -18,10 +18,12 @@ void Troubles::FaultActs(const ActiveFault& active) {
   }
 }
 
+// A long hold-up, such as a slow sync, is not displaced by a passing packet until it has been over for as long again.
 void Troubles::Note(std::uint32_t node, Culprit culprit, core::TrueTime until, const Physics& physics) {
   const auto note = [&](Node& of) {
     Mark& mark = IsFault(culprit) ? of.fault : of.other;
-    if (until >= mark.until) mark = {culprit, physics.now, until};
+    const core::Duration weight = until == physics.now ? mark.until - mark.at : core::Duration{};
+    if (until >= mark.until + weight) mark = {culprit, physics.now, until};
   };
   note(nodes_[node]);
   if (node < physics.members) note(cluster_);

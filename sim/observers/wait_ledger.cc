@@ -23,6 +23,11 @@ core::Duration ThresholdOf(const Plan& plan) {
   return plan.normal_gap.value_or(std::max<core::Duration>(std::chrono::milliseconds(500), request));
 }
 
+std::string NameOfReceiver(const HopPlan& hop, std::uint32_t member, const Physics& physics) {
+  return hop.first < physics.members ? core::Text(core::NodeId{hop.first + member})
+                                     : hop.name + "/" + std::to_string(member);
+}
+
 // Callers that wait long after a chance loss would not notice a blackout meanwhile. So a fault ends that excuse.
 bool OutlastsItsLuck(WaitStep step, core::TrueTime since, const Troubles& troubles, const Physics& physics) {
   constexpr core::Duration kLongWait = std::chrono::seconds(5);
@@ -74,25 +79,28 @@ void WaitLedger::AddHop(const HopPlan& plan, bool is_first, RequestKind kind, co
                            threshold);
   }
   for (std::uint32_t member = 0; plan.pins_callers && member < plan.nodes; ++member) {
-    const std::string name = plan.first < physics.members ? core::Text(core::NodeId{plan.first + member})
-                                                          : plan.name + "/" + std::to_string(member);
+    const std::string name = wait_ledger::NameOfReceiver(plan, member, physics);
     groups_.emplace_back(ServiceGroup{plan.name, is_first, kind, "", name}, threshold);
   }
   if (plan.senders.size() > 1 || (plan.senders.size() == 1 && plan.senders.front().nodes > 1))
     AddSenders(threshold, physics);
 }
 
+// A balancer's own group is followed by that of its queue for each member.
 void WaitLedger::AddSenders(core::Duration threshold, const Physics& physics) {
   Hop& hop = hops_.back();
   hop.groups_of_senders.resize(physics.first_application());
   for (const TierPlan& tier : plan_->tiers) {
-    if (std::ranges::count(hop.senders, tier.first, &HopPlan::Senders::first) == 0) continue;
-    for (std::uint32_t member = 0; member < tier.nodes; ++member) {
+    const auto senders = std::ranges::find(hop.senders, tier.first, &HopPlan::Senders::first);
+    for (std::uint32_t member = 0; senders != hop.senders.end() && member < tier.nodes; ++member) {
       hop.groups_of_senders[tier.first + member] = static_cast<std::uint32_t>(groups_.size());
       const std::string region = regions_ == 0 ? "" : plan_->regions[physics.network.region(tier.first + member)].name;
-      groups_.emplace_back(
-          ServiceGroup{hop.name, false, RequestKind::kAny, region, "", tier.name + "/" + std::to_string(member)},
-          threshold);
+      ServiceGroup group{hop.name, false, RequestKind::kAny, region, "", tier.name + "/" + std::to_string(member)};
+      groups_.emplace_back(group, threshold);
+      for (std::uint32_t receiver = 0; senders->balances && receiver < hop.nodes; ++receiver) {
+        group.receiver = wait_ledger::NameOfReceiver(hop, receiver, physics);
+        groups_.emplace_back(group, threshold);
+      }
     }
   }
 }
@@ -107,9 +115,12 @@ WaitLedger::Groups WaitLedger::GroupsOf(const Work& work, const Physics& physics
   };
   add_kinds(hop.first_group);
   if (regions_ > 0) add_kinds(hop.first_group + (wait_ledger::kKinds * (1 + physics.network.region(work.caller))));
-  if (work.is_pinned && hop.nodes > 1 && work.receiver - hop.first < hop.nodes)
+  const bool has_own_receiver = work.is_pinned && hop.nodes > 1 && work.receiver - hop.first < hop.nodes;
+  if (has_own_receiver)
     groups.push_back(hop.first_group + (wait_ledger::kKinds * (1 + regions_)) + work.receiver - hop.first);
-  if (!hop.groups_of_senders.empty()) groups.push_back(hop.groups_of_senders[work.caller]);
+  if (hop.groups_of_senders.empty()) return groups;
+  groups.push_back(hop.groups_of_senders[work.caller]);
+  if (has_own_receiver) groups.push_back(hop.groups_of_senders[work.caller] + 1 + work.receiver - hop.first);
   return groups;
 }
 
@@ -493,9 +504,13 @@ void WaitLedger::Sent(core::Exchange exchange, std::uint32_t from, std::uint32_t
   Enter(*work, {{WaitState::kNetwork}, work->receiver}, physics);
 }
 
+// A packet that arrives about as soon as it would have anyway has no culprit.
 void WaitLedger::Arrived(core::Exchange exchange, std::uint32_t from, std::uint32_t to, const Physics& physics) {
   Work* const work = Find(exchange, from, to);
   if (work == nullptr || work->phase != (exchange.is_answer ? Phase::kToCaller : Phase::kToReceiver)) return;
+  if (work->step.reason.culprit != Culprit::kNone &&
+      physics.now - work->since <= physics.network.LongestLatencyOf(from, to) * 11 / 10)
+    work->step.reason.culprit = Culprit::kNone;
   if (exchange.is_answer) {
     work->phase = Phase::kAnswered;
     if (callers_[to].is_stopped) Enter(*work, callers_[to].stop, physics);

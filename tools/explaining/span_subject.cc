@@ -71,19 +71,33 @@ class SubjectFinder {
     return Alone(FirstStuck(NodesOf(violation)));
   }
 
-  // The first span that waited for the end of the outage, or else the first that never got through during it.
-  [[nodiscard]] std::optional<SpanSubject> WaitingIn(const ToldOutage& outage) const {
-    if (outage.level->kind == sim::RequestKind::kQuery) return std::nullopt;
-    const auto passed_at = [&](const Emitted& span) {
-      return outage.level->is_first ? span.confirmed_at : span.ended_at;
+  // It prefers a span of the outage's group that waited long for its end, and then one that was lost during it.
+  [[nodiscard]] std::optional<SpanSubject> WaitingIn(const ToldOutage& outage, const sim::Report& report) const {
+    const sim::ServiceLevel& group = *outage.level;
+    if (group.kind == sim::RequestKind::kQuery) return std::nullopt;
+    const core::Duration from = outage.period.from, until = outage.period.until, never = core::Duration::max();
+    const auto passed_at = [&](const Emitted& span) { return group.is_first ? span.confirmed_at : span.ended_at; };
+    const auto visited = [&](const Emitted& span, const std::string& collector) {
+      return collector.empty() || std::ranges::any_of(span.collectors, [&](core::NodeId node) {
+               return NameOfNode(report.node_names, core::Number(node)) == collector;
+             });
     };
-    const core::Duration from = outage.period.from, until = outage.period.until;
-    const Emitted* const waiting = First([&](const Emitted& span) {
-      return span.emitted_at < until && passed_at(span) >= until && passed_at(span) != core::Duration::max();
+    const auto waited = [&](const Emitted& span) {
+      return span.emitted_at < until && passed_at(span) >= until && passed_at(span) != never;
+    };
+    const Emitted* told = First([&](const Emitted& span) {
+      return waited(span) && 2 * (until - span.emitted_at) >= until - from && visited(span, group.sender) &&
+             visited(span, group.receiver);
     });
-    if (waiting != nullptr) return Alone(waiting);
-    return Alone(First(
-        [&](const Emitted& span) { return span.emitted_at >= from && passed_at(span) == core::Duration::max(); }));
+    if (told == nullptr) {
+      told = First([&](const Emitted& span) {
+        return span.dropped_at >= from && span.dropped_at <= until && passed_at(span) == never &&
+               visited(span, group.sender);
+      });
+    }
+    if (told == nullptr) told = First(waited);
+    if (told != nullptr) return Alone(told);
+    return Alone(First([&](const Emitted& span) { return span.emitted_at >= from && passed_at(span) == never; }));
   }
 
   [[nodiscard]] std::optional<SpanSubject> LostOrMissing(const sim::Report& report) const {
@@ -114,6 +128,8 @@ class SubjectFinder {
     bool is_dropped = false;    // a copy of it, by any node
     bool has_ended = false;     // it was stored or sampled out
     core::Duration emitted_at{}, confirmed_at = core::Duration::max(), ended_at = core::Duration::max();
+    core::Duration dropped_at = core::Duration::max();
+    std::vector<core::NodeId> collectors{};  // that have accepted it
   };
   struct Breached {
     std::unique_ptr<invariants::Monitor> monitor;  // only to ask what it hears
@@ -191,7 +207,9 @@ class SubjectFinder {
       Emitted* const span = spans_.Find(KeyOf(f.content));
       if (span == nullptr) return;
       Change(f, *span);
+      if (std::is_same_v<F, facts::SpanAccepted>) span->collectors.push_back(node);
       if (std::is_same_v<F, facts::SpanConfirmed>) span->confirmed_at = std::min(span->confirmed_at, now_);
+      if (span->is_dropped) span->dropped_at = std::min(span->dropped_at, now_);
       if (span->has_ended) span->ended_at = std::min(span->ended_at, now_);
     }
   }
@@ -229,7 +247,7 @@ absl::StatusOr<sim::Report> FindSubject(ObservedRun run, const Question& questio
     if (!asked.ok()) return asked.status();
     subjects.found = *asked;
   } else if (const std::optional<ToldOutage> outage = ToldOutage::Of(*report); outage && question.empty()) {
-    subjects.found = finder.WaitingIn(*outage);
+    subjects.found = finder.WaitingIn(*outage, *report);
   } else if (question.empty()) {
     subjects.found = report->violation ? finder.Of(*report->violation) : finder.LostOrMissing(*report);
   }

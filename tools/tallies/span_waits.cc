@@ -173,13 +173,18 @@ void SpanWaits::AddSteps(const Leg& leg, core::TrueTime until, bool is_store) {
   add({{WaitState::kHeld}, leg.node}, leg.held_until);
   if (leg.arrived < wait.resumed_at) {
     add({{WaitState::kBatch}, leg.node}, std::min(wait.stop.struck_at, wait.queued_since));
-    add(in_queue(wait.stop), wait.resumed_at);
+    add(wait.stop.reason.state == WaitState::kPaused ? wait.stop : in_queue(wait.stop), wait.resumed_at);
   }
   add({{WaitState::kBatch}, leg.node}, wait.queued_since);
   add(in_queue(wait.queue), wait.began);
   core::TrueTime end = wait.began;
-  for (const sim::WaitStep& step : wait.steps) add(step, end += step.length);
-  add({{WaitState::kReceiver}, wait.steps.empty() ? leg.node : wait.steps.back().node}, until);
+  sim::WaitStep rest{{WaitState::kReceiver}, leg.node};  // a paused node may still have an export that was given up
+  for (const sim::WaitStep& step : wait.steps) {
+    add(step, end += step.length);
+    if (step.reason.state != WaitState::kBackOff)
+      rest = step.reason.state == WaitState::kPaused ? step : sim::WaitStep{{WaitState::kReceiver}, step.node};
+  }
+  add(rest, until);
 }
 
 void SpanWaits::Sum(std::uint32_t span) {

@@ -1,5 +1,6 @@
 #include "tools/views/query_report.h"
 
+#include <algorithm>
 #include <string>
 
 #include "absl/strings/str_cat.h"
@@ -22,6 +23,13 @@ std::string WholeText(const sim::Delays& delays) {
          " of its acknowledgement; it may have been whole sooner";
 }
 
+// The failures that sim/observers/wait_ledger.h does not count against the backend.
+std::string ExcusedText(const LevelTotals& levels, std::uint64_t failed) {
+  const auto all = std::ranges::find(levels.services, sim::RequestKind::kQuery, &ServiceTotal::kind);
+  if (all == levels.services.end() || all->given_up >= failed) return "";
+  return " (" + Grouped(failed - all->given_up) + " excused)";
+}
+
 std::string AuditText(const sim::QueryCounts::Audit& audit) {
   std::string text = absl::StrCat(Grouped(audit.traces), " of ", Count(audit.acknowledged, "acknowledged trace"),
                                   " read after the faults, ", Grouped(audit.unread), " of them for the first time");
@@ -38,7 +46,8 @@ LabelledLines DescribeQueries(const Summary& summary) {
   if (!summary.levels.queries) return {};
   const sim::QueryCounts& counts = *summary.levels.queries;
   LabelledLines lines{
-      {"queries", absl::StrCat(Grouped(counts.answered), " answered, ", Grouped(counts.failed), " failed, for ",
+      {"queries", absl::StrCat(Grouped(counts.answered), " answered, ", Grouped(counts.failed), " failed",
+                               query_report::ExcusedText(summary.levels, counts.failed), ", for ",
                                Grouped(counts.traces), " of ", Count(summary.spans.traces, "trace"))}};
   if (counts.last_short) {
     lines.emplace_back("short",

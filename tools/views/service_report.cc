@@ -68,7 +68,6 @@ class ServiceWords {
   // The groups that fared clearly worse than each wider one, and about as badly as each narrower one. The worst is
   // first.
   [[nodiscard]] std::vector<const ServiceTotal*> Sufferers(bool is_first) const {
-    constexpr std::size_t kMost = 3;
     std::vector<const ServiceTotal*> groups;
     for (const ServiceTotal& group : levels_.services) {
       const auto stands_for_it = [&](const ServiceTotal* wider) {
@@ -82,8 +81,25 @@ class ServiceWords {
         groups.push_back(&group);
     }
     std::ranges::stable_sort(groups, std::greater{}, &ServiceTotal::outage_microseconds);
-    groups.resize(std::min(groups.size(), kMost));
     return groups;
+  }
+
+  // Keeps the worst few, and returns a line that counts the others.
+  static LabelledLines Shorten(std::vector<const ServiceTotal*>& groups) {
+    constexpr std::size_t kMost = 3;
+    if (groups.size() <= kMost) return {};
+    const std::size_t others = groups.size() - kMost;
+    groups.resize(kMost);
+    return {{"", "and " + Count(others, "other group") + "; --format json has all"}};
+  }
+
+  // A group has the figures of its worst part, as for the limit.
+  [[nodiscard]] const ServiceTotal& WorstPart(const ServiceTotal& group) const {
+    const ServiceTotal* worst = &group;
+    for (const ServiceTotal& part : levels_.services) {
+      if (group.Contains(part) && part.Available() < worst->Available()) worst = &part;
+    }
+    return *worst;
   }
 
   // Of many runs, the time at which one outage began says little.
@@ -106,7 +122,8 @@ class ServiceWords {
   // has the share of the worst group, as the limit does.
   void AddFirstHop(LabelledLines& lines) const {
     const ServiceTotal& worst = *levels_.first_hop;
-    const std::vector<const ServiceTotal*> groups = Sufferers(true);
+    std::vector<const ServiceTotal*> groups = Sufferers(true);
+    const LabelledLines others = Shorten(groups);
     for (const ServiceTotal* group : groups) {
       const bool is_worst = lines.empty() && !IsClearlyWorse(worst, *group);
       const std::string share = ShareText(is_worst ? worst : *group);
@@ -119,6 +136,7 @@ class ServiceWords {
         lines.emplace_back("available", share + ", " + Sentence(*group));
       }
     }
+    lines.insert(lines.end(), others.begin(), others.end());
     if (has_exporters_) return;
     if (groups.empty()) lines.emplace_back("available", ShareText(worst) + ", no outage");
     if (run_ != nullptr && run_->slow_start > core::Duration{})
@@ -126,7 +144,8 @@ class ServiceWords {
   }
 
   void AddLaterHops(LabelledLines& lines) const {
-    const std::vector<const ServiceTotal*> groups = Sufferers(false);
+    std::vector<const ServiceTotal*> groups = Sufferers(false);
+    const LabelledLines others = Shorten(groups);
     std::string label = "downstream";
     std::vector<std::string> flawless;
     for (const ServiceTotal& hop : levels_.services) {
@@ -137,9 +156,12 @@ class ServiceWords {
       if (is_whole && std::ranges::none_of(levels_.services, is_harmed))
         flawless.push_back(scenarios::Printable(hop.hop));
       if (std::ranges::count(groups, &hop) == 0) continue;
-      lines.emplace_back(std::exchange(label, ""), absl::StrCat(scenarios::Printable(hop.HopWords()), ": available ",
-                                                                ShareText(hop), ", ", Sentence(hop), GivenUpText(hop)));
+      const ServiceTotal& worst = WorstPart(hop);
+      lines.emplace_back(std::exchange(label, ""),
+                         absl::StrCat(scenarios::Printable(hop.HopWords()), ": available ", ShareText(worst), ", ",
+                                      Sentence(worst), GivenUpText(hop)));
     }
+    lines.insert(lines.end(), others.begin(), others.end());
     if (!flawless.empty()) lines.emplace_back(label, absl::StrJoin(flawless, ", ") + ": available 100.0 %, no outage");
     if (groups.empty()) return;
     const auto& limit = plan_.downstream_availability;

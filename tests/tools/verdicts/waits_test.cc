@@ -102,6 +102,30 @@ TEST_F(Waits, OtherCollectorsDoNotHideOneThatIsCutOff) {
   Exits(0, "run s.txtpb --set faults=");
 }
 
+TEST_F(Waits, EachQueueOfEachBalancerIsAGroup) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 50 } exporter { like: "sdk" schedule_delay: "1s" }
+             tiers { name: "lb" nodes: 2 like: "collector" exporters { type: "load_balancing" } }
+             tiers { name: "gateway" nodes: 4 like: "collector" batch {} } }
+    faults { kind: "partition" at: "10s" lasts: "30s" targets: "tier:lb/0" params { key: "with" value: "tier:gateway/1" } }
+    expect { downstream_availability: "99%" })");
+  EXPECT_THAT(Exits(1, "run s.txtpb"), AllOf(HasSubstr("the hop to gateway/1 from lb/0 was available"),
+                                             HasSubstr("lb/0 sends the span to gateway/1")));
+  Exits(0, "run s.txtpb --set faults=");
+}
+
+TEST_F(Waits, TheReportOfAHopHasTheShareThatItsLimitJudges) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 50 } exporter { like: "sdk" schedule_delay: "1s" }
+             tiers { name: "agent" nodes: 4 like: "collector" batch {} }
+             tiers { name: "gateway" nodes: 3 like: "collector" batch {} } }
+    faults { kind: "crash" at: "10s" lasts: "20s" targets: "tier:gateway" }
+    run { duration: "60s" })");
+  const auto per_mille = static_cast<int>(Figure("available_ppm.hop:gateway", "s.txtpb") * 1000);
+  EXPECT_THAT(Exits(0, "run s.txtpb"),
+              HasSubstr("gateway: available " + std::to_string(per_mille / 10) + "." + std::to_string(per_mille % 10)));
+}
+
 TEST_F(Waits, TheShareOfSpansInTimeHoldsForEachRegion) {
   Write("s.txtpb", R"(
     cluster { protocol: "raft" nodes: 5 regions { name: "eu" nodes: 3 } regions { name: "us" nodes: 1 }
@@ -244,6 +268,24 @@ TEST_F(Waits, TheStoryOfTheSlowestSpanHasOnlyTheFaultThatTouchedIt) {
                              Not(ContainsRegex(R"( 20\.000|partition 20)")));
   EXPECT_THAT(Exits(0, "explain s.txtpb"), is_told);
   EXPECT_THAT(Exits(0, "explain s.txtpb --set expect.max_delay=20s"), is_told);
+}
+
+TEST_F(Waits, AFaultThatAddsNearlyNothingIsNoCause) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 20 } exporter { like: "sdk" schedule_delay: "1s" }
+             tiers { name: "gateway" nodes: 1 exporters { latency: "2s" sending_queue { num_consumers: 1 } } } }
+    faults { kind: "packet_delay" at: "5s" lasts: "20s" targets: "tier:gateway" params { key: "by" value: "1ms" } })");
+  EXPECT_THAT(Exits(0, "run s.txtpb"), Not(HasSubstr("(packet_delay)")));
+  EXPECT_THAT(Exits(0, "run s.txtpb --set 'faults[0].params.by=400ms' --set 'gateway.exporters[0].sending_queue='"),
+              HasSubstr("(packet_delay)"));
+}
+
+TEST_F(Waits, ASpanInAPausedCollectorIsAtAPausedNode) {
+  Write("s.txtpb", R"(
+    traces { generated { spans_per_second: 50 } exporter { like: "sdk" schedule_delay: "1s" }
+             tiers { name: "agent" nodes: 2 like: "collector" batch {} } }
+    faults { kind: "pause" at: "10s" lasts: "30s" targets: "tier:agent/0" })");
+  EXPECT_THAT(Exits(0, "run s.txtpb"), ContainsRegex(R"(slowest 1 % [0-9]+ s at a paused node \(pause\))"));
 }
 
 TEST_F(Waits, TheStoryOfClientsIsThatOfTheirSlowestRequest) {
