@@ -2,7 +2,8 @@
 // nodes. core-convergence demands that only at the end, when a restart or an election may have repaired the member.
 //
 // A lagging member gets a goal: the entry that the leader has applied. Its time grows with the distance to that goal.
-// The member must also reach a majority, because a ZooKeeper server finds its leader by asking one.
+// The member must also reach a majority, because a ZooKeeper server finds its leader by asking one. Its own
+// vote is no answer, so it counts only if the leader needs it for a majority.
 //
 // A lost packet does no more harm than a brief partition. So on lossy links, the member also has to meet the bound of
 // lossless ones, counted from its last lost packet.
@@ -102,7 +103,7 @@ struct MemberCatchesUp {
       if (!missed) continue;
       // Only an overdue goal gets this check, which would make each look take quadratic time.
       const core::TrueTime since = missed->since;
-      if (!logs.HasMajority([&](core::NodeId other) { return LinkedSince(health, node, other) <= since; })) {
+      if (!ReachesMajority(node, leading, since, health, logs)) {
         goal.reset();
         continue;
       }
@@ -129,6 +130,13 @@ struct MemberCatchesUp {
     for (std::uint32_t other = 0; other < health.members && is_missed(bound); ++other)
       bound.since = std::max(bound.since, health.lost_at(node, core::NodeId{other}));
     return is_missed(bound) ? std::optional(bound) : std::nullopt;
+  }
+  static bool ReachesMajority(core::NodeId node, core::NodeId leading, core::TrueTime since,
+                              const facts::Health& health, const LogViews& logs) {
+    const bool is_needed = !logs.HasMajority(
+        [&](core::NodeId other) { return other != node && LinkedSince(health, leading, other) != kNever; });
+    return logs.HasMajority(
+        [&](core::NodeId other) { return (other != node || is_needed) && LinkedSince(health, node, other) <= since; });
   }
   [[nodiscard]] bool Follows(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
                              const LogViews& logs) const {
