@@ -162,7 +162,8 @@ TEST(SpanLedger, ReusesTheRecordsThatNoSpanHas) {
   EXPECT_TRUE(ledger.Enter(core::NodeId{110}, facts::SpanConfirmed{Content(100)}));
 }
 
-// The peak memory of a run at 10,000 spans a second. Its samplers reach their full size within 3 s.
+// The peak memory of a run at 10,000 spans a second. A span is on its way for up to 7 s, and has not settled until
+// then.
 long PeakBytes(const char* duration) {
   const pid_t child = fork();
   if (child == 0) {
@@ -179,7 +180,7 @@ long PeakBytes(const char* duration) {
 }
 
 TEST(LongRun, KeepsFewBytesOfASettledSpan) {
-  EXPECT_LT((PeakBytes("run.duration=46s") - PeakBytes("run.duration=6s")) / 400'000, 64);
+  EXPECT_LT((PeakBytes("run.duration=52s") - PeakBytes("run.duration=12s")) / 400'000, 64);
 }
 
 TEST(Column, AgreesWithAMapWhilePagesWidenAndEmpty) {
