@@ -3,7 +3,7 @@
 //
 // A lagging member gets a goal: the entry that the leader has applied. Its time grows with the distance to that goal.
 // The member must also reach a majority, because a ZooKeeper server finds its leader by asking one. Its own
-// vote is no answer, so it counts only if the leader needs it for a majority.
+// vote is no answer, so it needs links to a majority of others if the leader has those.
 //
 // A lost packet does no more harm than a brief partition. So on lossy links, the member also has to meet the bound of
 // lossless ones, counted from its last lost packet.
@@ -133,10 +133,15 @@ struct MemberCatchesUp {
   }
   static bool ReachesMajority(core::NodeId node, core::NodeId leading, core::TrueTime since,
                               const facts::Health& health, const LogViews& logs) {
-    const bool is_needed = !logs.HasMajority(
-        [&](core::NodeId other) { return other != node && LinkedSince(health, leading, other) != kNever; });
-    return logs.HasMajority(
-        [&](core::NodeId other) { return (other != node || is_needed) && LinkedSince(health, node, other) <= since; });
+    const auto has_link = [&](core::NodeId from, core::NodeId to) {
+      return !health.is_cut(from, to) && health.link_since(from, to) <= since;
+    };
+    const auto reaches_others = [&](core::NodeId from) {
+      return logs.HasMajority(
+          [&](core::NodeId to) { return to != node && (to == from || (has_link(from, to) && has_link(to, from))); });
+    };
+    return logs.HasMajority([&](core::NodeId other) { return LinkedSince(health, node, other) <= since; }) &&
+           (reaches_others(node) || !reaches_others(leading));
   }
   [[nodiscard]] bool Follows(core::NodeId node, core::NodeId leading, core::TrueTime since, const facts::Health& health,
                              const LogViews& logs) const {
