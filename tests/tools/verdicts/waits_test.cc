@@ -232,7 +232,7 @@ TEST_F(Waits, AnOutageThatTheRunCutsOffIsABound) {
     traces { generated { spans_per_second: 20 } }
     faults { kind: "crash" at: "10s" lasts: "20s" targets: "backend" })");
   const std::string sweep = "sweep s.txtpb --seed 1 --vary 'faults[0].at=10s,20s'";
-  EXPECT_THAT(Exits(2, sweep + " --set run.settle=1ms"), ContainsRegex("s or more"));
+  EXPECT_THAT(Exits(2, sweep + " --set run.settle=1ms"), ContainsRegex("first hop .*[0-9] s or more"));
   EXPECT_THAT(Exits(0, sweep), Not(HasSubstr("or more")));
 }
 
@@ -273,11 +273,10 @@ TEST_F(Waits, TheStoryOfTheSlowestSpanHasOnlyTheFaultThatTouchedIt) {
 TEST_F(Waits, AFaultThatAddsNearlyNothingIsNoCause) {
   Write("s.txtpb", R"(
     traces { generated { spans_per_second: 20 } exporter { like: "sdk" schedule_delay: "1s" }
-             tiers { name: "gateway" nodes: 1 exporters { latency: "2s" sending_queue { num_consumers: 1 } } } }
+             tiers { name: "gateway" nodes: 1 exporters { latency: "2s" } } }
     faults { kind: "packet_delay" at: "5s" lasts: "20s" targets: "tier:gateway" params { key: "by" value: "1ms" } })");
   EXPECT_THAT(Exits(0, "run s.txtpb"), Not(HasSubstr("(packet_delay)")));
-  EXPECT_THAT(Exits(0, "run s.txtpb --set 'faults[0].params.by=400ms' --set 'gateway.exporters[0].sending_queue='"),
-              HasSubstr("(packet_delay)"));
+  EXPECT_THAT(Exits(0, "run s.txtpb --set 'faults[0].params.by=400ms'"), HasSubstr("(packet_delay)"));
 }
 
 TEST_F(Waits, ASpanInAPausedCollectorIsAtAPausedNode) {
