@@ -188,10 +188,6 @@ faultline_embed(${PROJECT_BINARY_DIR}/scenarios/schema.cc scenarios::schema File
 include(scenarios/field_lists.cmake)
 faultline_field_lists(${PROJECT_BINARY_DIR}/scenarios/field_lists.h ${PROJECT_SOURCE_DIR}/scenarios/scenario.proto)
 file(GLOB_RECURSE SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
-# These work on scenarios alone, and released programs find them in this library.
-set(SCENARIO_SHRINKING ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce.cc ${PROJECT_SOURCE_DIR}/tools/shrinking/candidates.cc
-  ${PROJECT_SOURCE_DIR}/tools/shrinking/reduce_tiers.cc)
-list(APPEND SCENARIO_SOURCES ${SCENARIO_SHRINKING})
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc
   ${PROJECT_BINARY_DIR}/scenarios/schema.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_consistency faultline_scenario_proto)
@@ -206,7 +202,7 @@ endif()
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc tools/shrinking/*/*.cc)
-list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc ${SCENARIO_SHRINKING})
+list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc)
 list(FILTER TOOLS EXCLUDE REGEX "/tools/(runtime|node)/[^/]*$")
 include(tools/cmake/bindings.cmake)
 add_library(faultline_bindings OBJECT ${BINDINGS})

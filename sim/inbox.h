@@ -36,7 +36,4 @@ class Inbox {
   std::size_t taken_ = 0;
 };
 
-// Released names.
-using Line = Inbox;
-
 }  // namespace sim

@@ -233,10 +233,8 @@ class WatchedWorld final : public Watched {
     do {
       if (!world_.Step(watcher_)) return false;
       context.event = world_.events();
-      if constexpr (kHasAlarms) {
-        if (world_.HasNewLapse()) WithdrawLapsed();
-        if (core::Rarely(panel_.IsAlarmDue())) TellHealth();
-      }
+      if (world_.HasNewLapse()) WithdrawLapsed();
+      if (core::Rarely(panel_.IsAlarmDue())) TellHealth();
       if constexpr (MachineNode<N>) {
         if (!world_.cut_short().empty()) break;
       }
@@ -249,12 +247,7 @@ class WatchedWorld final : public Watched {
   Broken broken() const override {
     const auto* seat = panel_.broken();
     if (seat == nullptr) return {};
-    Broken broken{&seat->name, &seat->monitor->violation, panel_.broken_at()};
-    if constexpr (kHasAlarms) {
-      broken.kind = seat->monitor->kind;
-      broken.details = &seat->monitor->details;
-    }
-    return broken;
+    return {&seat->name, &seat->monitor->violation, panel_.broken_at(), seat->monitor->kind, &seat->monitor->details};
   }
   bool GoesOn() const override { return panel_.GoesOn(); }
   void JudgeVitals() override {
@@ -262,11 +255,8 @@ class WatchedWorld final : public Watched {
     world_.TellBacklogs(panel_);
   }
   void JudgeEnd() override { panel_.AtEnd(); }
-  void PreviewEnd([[maybe_unused]] std::uint32_t nodes, [[maybe_unused]] Report& report) override {
-    if constexpr (kHasAlarms) {
-      panel_.PreviewEnd(
-          [&](const std::string& name, const auto& monitor) { AddMonitor(name, monitor, nodes, report); });
-    }
+  void PreviewEnd(std::uint32_t nodes, Report& report) override {
+    panel_.PreviewEnd([&](const std::string& name, const auto& monitor) { AddMonitor(name, monitor, nodes, report); });
   }
   void SettleLonger(const SettlePhase& next) override { world_.SettleLonger(next, watcher_); }
   bool BeginsClosing() override { return world_.BeginsClosing(watcher_); }
@@ -292,31 +282,21 @@ class WatchedWorld final : public Watched {
     for (const auto& seat : panel_.seats()) AddMonitor(seat.name, *seat.monitor, nodes, report);
   }
   std::string WhyAbsent(const std::string& monitor) const override { return panel_.WhyAbsent(monitor); }
-  [[nodiscard]] std::span<const Silenced> silenced() const override {
-    if constexpr (kHasAlarms) return panel_.silenced();
-    return {};
-  }
+  [[nodiscard]] std::span<const Silenced> silenced() const override { return panel_.silenced(); }
 
  private:
-  // False for the panel of a released program that is not derived from invariants::Panel.
-  static constexpr bool kHasAlarms = requires(Panel & panel) { panel.IsAlarmDue(); };
-
   template <class Monitor>
   static void AddMonitor(const std::string& name, const Monitor& monitor, std::uint32_t nodes, Report& report) {
-    core::Duration settle{};
-    if constexpr (kHasAlarms) settle = monitor.details.settle_needed;
-    ReportMonitor(name, monitor.judged, monitor.violation, monitor.undecided, monitor.NoOccasion(nodes), settle,
-                  report);
-    if constexpr (kHasAlarms) {
-      const bool is_final = !monitor.violation.empty() && monitor.details.work == core::Details::Work::kNone;
-      if (!is_final) report.monitors.back().work = monitor.work;
-      report.monitors.back().is_hopeless = monitor.violation.empty() && monitor.details.is_hopeless;
-    }
+    ReportMonitor(name, monitor.judged, monitor.violation, monitor.undecided, monitor.NoOccasion(nodes),
+                  monitor.details.settle_needed, report);
+    const bool is_final = !monitor.violation.empty() && monitor.details.work == core::Details::Work::kNone;
+    if (!is_final) report.monitors.back().work = monitor.work;
+    report.monitors.back().is_hopeless = monitor.violation.empty() && monitor.details.is_hopeless;
   }
-  [[gnu::cold, gnu::noinline]] void WithdrawLapsed() requires kHasAlarms {
+  [[gnu::cold, gnu::noinline]] void WithdrawLapsed() {
     for (const Exclusion& lapsed : world_.Lapsed()) panel_.Withdraw(lapsed.fact);
   }
-  [[gnu::noinline]] void TellHealth() requires kHasAlarms { panel_.OnHealth(world_.Health()); }
+  [[gnu::noinline]] void TellHealth() { panel_.OnHealth(world_.Health()); }
 
   World<N> world_;
   Panel& panel_;
@@ -334,19 +314,13 @@ template <core::Node N, class Panel>
                                                    ReviseConfig<typename N::Config> revise = nullptr) {
   core::ThisThreadsCheckContext() = {options.seed, 0};
   if (!plan->until.empty()) panel.GoOnTo(plan->until);
-  if constexpr (requires { panel.Expect(""); }) panel.Expect(plan->violates);
-  if constexpr (requires { panel.GoPast(""); }) {
-    for (const KnownGap& gap : plan->known_gaps) panel.GoPast(gap.monitor);
+  panel.Expect(plan->violates);
+  for (const KnownGap& gap : plan->known_gaps) panel.GoPast(gap.monitor);
+  for (const Caveat& caveat : plan->caveats) {
+    if (caveat.kind == Caveat::Kind::kExcuse) panel.Excuse(caveat.monitors, caveat.text);
   }
-  if constexpr (requires { panel.Excuse({}, ""); }) {
-    for (const Caveat& caveat : plan->caveats) {
-      if (caveat.kind == Caveat::Kind::kExcuse) panel.Excuse(caveat.monitors, caveat.text);
-    }
-    for (const std::string_view name : plan->without) panel.Excuse({&name, 1}, "it is in expect.without");
-  }
-  if constexpr (requires { panel.KeepAlarmOf(""); }) {
-    if (const std::optional<std::string> only = internal::OnlyAlarmOf(*plan)) panel.KeepAlarmOf(*only);
-  }
+  for (const std::string_view name : plan->without) panel.Excuse({&name, 1}, "it is in expect.without");
+  if (const std::optional<std::string> only = internal::OnlyAlarmOf(*plan)) panel.KeepAlarmOf(*only);
   internal::WatchedWorld<N, Panel> watched(plan, config, shape, panel, options, revise);
   return internal::Drive(watched, *plan, shape, options);
 }

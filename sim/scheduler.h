@@ -97,12 +97,6 @@ class Scheduler {
   // Rounds a packet's arrival time up to the schedule's grid.
   core::TrueTime Align(core::TrueTime arrival) const { return schedule_.Align(arrival); }
 
-  // The released name of ScheduleAhead.
-  void Foresee(core::TrueTime at, EventKind kind, std::uint32_t slot, std::uint32_t fault, std::uint32_t ordinal,
-               core::Chooser& chooser) {
-    ScheduleAhead(at, kind, slot, fault, ordinal, chooser);
-  }
-
  private:
   static constexpr int kCountBits = 56 - Schedule::kRankBits;
 
@@ -146,8 +140,5 @@ class Scheduler {
   std::uint64_t reserved_ = 0;  // the first of two numbers for each possible window, for PushAsIfAhead
   std::uint64_t others_ = 0;    // in the queue, of kinds after kLastOfNodes
 };
-
-// Released names.
-using Agenda = Scheduler;
 
 }  // namespace sim

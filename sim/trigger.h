@@ -40,7 +40,7 @@ struct Trigger {
 absl::StatusOr<Trigger> ParseTrigger(std::string_view text);
 std::string FormatTrigger(const Trigger& trigger);
 
-// The position of the trigger's fact or message in `names`, or the end. Also finds a message by its released name.
+// The position of the trigger's fact or message in `names`, or the end. Also finds a message by the name that old seed files have.
 template <class Names>
 auto FindTriggerName(const Trigger& trigger, const Names& names) {
   const auto found = std::find(names.begin(), names.end(), trigger.what);
@@ -102,13 +102,6 @@ class Triggers {
     }
   }
 
-  // Released names.
-  using Happening = Occurrence;
-  template <class Come>
-  void Heed(const Occurrence& occurrence, Come&& come) {
-    Match(occurrence, std::forward<Come>(come));
-  }
-
  private:
   struct Awaited {
     std::uint32_t who;
@@ -135,11 +128,5 @@ class Triggers {
   core::Duration next_since_ = core::Duration::max();  // of the dormant triggers
   bool watches_all_ = false;
 };
-
-// Released names.
-using Anchor = Trigger;
-using Anchors = Triggers;
-inline absl::StatusOr<Trigger> ParseAnchor(std::string_view text) { return ParseTrigger(text); }
-inline std::string FormatAnchor(const Trigger& trigger) { return FormatTrigger(trigger); }
 
 }  // namespace sim

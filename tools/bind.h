@@ -71,30 +71,14 @@ void Revise(Config& config, const core::Parameter& parameter) {
   CHECK(SetParameter(parameter, config).ok());
 }
 
-// `Patience` is the released name of `RecoveryTimeout`. If a config has both, the one in the more derived class counts.
-// A base's member pointer converts to a derived class's, but not the other way round.
-template <class Config>
-core::Duration RecoveryTimeoutOf(const Config& config) {
-  if constexpr (!requires { config.Patience(); }) {
-    return config.RecoveryTimeout();
-  } else if constexpr (requires {
-                         requires std::is_convertible_v<decltype(&Config::Patience),
-                                                        decltype(&Config::RecoveryTimeout)>;
-                       }) {
-    return config.RecoveryTimeout();
-  } else {
-    return config.Patience();
-  }
-}
-
 // The recovery timeout: the longest that any node waits before it acts, over all of the operator's parameter changes.
 template <class Config>
 [[gnu::cold]] core::Duration LongestRecoveryTimeout(const sim::Plan& plan) {
   Config config = ConfigOf<Config>(plan);
-  core::Duration longest = RecoveryTimeoutOf(config);
+  core::Duration longest = config.RecoveryTimeout();
   for (const core::Parameter& parameter : sim::Revisions(plan)) {
     Revise(config, parameter);
-    longest = std::max(longest, RecoveryTimeoutOf(config));
+    longest = std::max(longest, config.RecoveryTimeout());
   }
   return longest;
 }

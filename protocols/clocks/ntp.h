@@ -60,7 +60,6 @@ struct Config {
   // After this time, all of a node's samples date from the healthy period: one poll for each kept sample, plus the poll
   // in progress.
   core::Duration RecoveryTimeout() const { return poll.max * static_cast<std::int64_t>(ClockSync::kSamples + 1); }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const { return core::Needs{}.AnswerWithin(poll.min / 2, "poll").Prompt(); }
 
   template <class Draw>

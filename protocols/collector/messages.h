@@ -84,7 +84,7 @@ struct ApplicationTimer {
     kConnection,     // checks whether the receiver of the export has ended
   };
   Kind kind{};
-  std::uint64_t operation{};  // unused; a released name
+  std::uint64_t operation{};  // always 0; digests include it
   bool operator==(const ApplicationTimer&) const = default;
 };
 

@@ -51,7 +51,7 @@ struct Follower {
 };
 // Has timed out on its leader, and probes whether the other nodes still hear from one (like Raft's pre-vote).
 struct Probing {
-  static constexpr std::string_view kReleasedName = "Doubting";
+  static constexpr std::string_view kStoredName = "Doubting";
   Ballot highest;  // the highest promised ballot in the replies
   core::List<NodeId> agree;
 };
@@ -1181,7 +1181,5 @@ struct NodeOf {
 
 using Node = NodeOf<machines::KeyValue>;
 static_assert(core::Node<Node>);
-
-using Doubting = Probing;  // the released name
 
 }  // namespace multi_paxos::inline shipped

@@ -40,7 +40,7 @@ inline bool IsIn(const Dot& dot, const VectorClock& clock) { return dot.number <
 // have supplied them first and have no more. But the node asks only after its last request was answered, and only once
 // for the same progress. Otherwise each duplicated packet would start another exchange, and these would multiply.
 struct OpenFetches {
-  static constexpr std::string_view kReleasedName = "Inquiries";
+  static constexpr std::string_view kStoredName = "Inquiries";
   struct Inquiry {
     std::uint64_t executed{};  // our total progress when we asked
     bool open{};               // no answer has come
@@ -192,7 +192,5 @@ VectorClock ReachedByAll(const VectorClock& progress, const Others& others) {
   }
   return all;
 }
-
-using Inquiries = OpenFetches;  // the released name
 
 }  // namespace convergence::inline shipped

@@ -83,7 +83,7 @@ inline RangeDigest DigestOf(const CausalContext& context, const Range& range) {
 }
 
 struct PartialContext {
-  static constexpr std::string_view kReleasedName = "Excerpt";
+  static constexpr std::string_view kStoredName = "Excerpt";
   core::List<Range> ranges;  // the nodes with full entries; empty: all nodes
   CausalContext told;        // the entries of these nodes
   core::Fingerprint others;  // the digest of all other entries
@@ -119,7 +119,5 @@ struct PartialContext {
     return parts;
   }
 };
-
-using Excerpt = PartialContext;  // the released name
 
 }  // namespace convergence::inline shipped

@@ -49,7 +49,7 @@ inline std::uint32_t Shuffled(std::uint32_t place, std::uint32_t size, std::uint
 }
 
 struct PeerShuffle {
-  static constexpr std::string_view kReleasedName = "Turn";
+  static constexpr std::string_view kStoredName = "Turn";
   std::uint64_t order{};
   std::uint32_t place{};  // of the next peer; 0: a new round begins
 
@@ -63,7 +63,5 @@ struct PeerShuffle {
     return OtherNode(next, env);
   }
 };
-
-using Turn = PeerShuffle;  // the released name
 
 }  // namespace convergence::inline shipped

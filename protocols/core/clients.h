@@ -20,7 +20,7 @@ struct ClientsOfNode<N> {
 template <class N>
 using ClientsOf = typename internal::ClientsOfNode<N>::type;
 
-// Whether the reply leaves its client unserved. Without a declaration, an empty field `result` does, as released.
+// Whether the reply leaves its client unserved. Without a declaration, an empty field `result` does.
 template <class N>
 bool IsRefusal([[maybe_unused]] const typename N::Reply& reply) {
   using Clients = ClientsOf<N>;

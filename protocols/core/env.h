@@ -216,7 +216,6 @@ class Env {
   }
 
   const NodeContext& node_context() const { return node_context_; }
-  [[nodiscard]] const NodeContext& surroundings() const { return node_context_; }  // the released name
 
  private:
   typename Effects<N>::TimerChange& ChangeOf(const typename N::Timer& timer) {
@@ -343,9 +342,7 @@ template <class Inner, class Outer, class OnReply>
   }
   for (auto& sent : effects.sent_unsynced) outer.SendUnsynced(sent.to, Message{sent.message});
   for (auto& sent : effects.sent) outer.Send(sent.to, Message{sent.message});
-  for (auto& fact : effects.announced) {
-    if (!IsOmittedFrom<typename Outer::Fact>(fact)) outer.Announce(Fact{fact});
-  }
+  for (auto& fact : effects.announced) outer.Announce(Fact{fact});
   for (auto& replied : effects.replied) on_reply(replied.to, std::move(replied.reply));
   effects.Clear();
 }
@@ -364,8 +361,5 @@ void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& s
   if (!effects.empty()) internal::PassOn(effects, outer, std::forward<OnReply>(on_reply));
   borrowed.GiveBack();
 }
-
-// Released names.
-using Surroundings = NodeContext;
 
 }  // namespace core

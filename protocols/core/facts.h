@@ -155,15 +155,11 @@ struct Backlog {
 };
 // How long before its parent a span may be stamped. Announced once, at the start, and only if the scenario limits that.
 struct SkewAllowed {
-  static constexpr bool kOptional = true;  // see variants.h
   core::Duration skew{};
-  operator Backlog() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 // A fault has paused this node's process, or it runs again.
 struct PauseChanged {
-  static constexpr bool kOptional = true;  // see variants.h
   bool is_paused{};
-  operator Backlog() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 inline constexpr NodeId kNobody{0xFFFFFFFF};
 

@@ -184,7 +184,6 @@ struct Host {
   Held<Replied> held_replies;
   std::uint64_t draws = 0;
   [[no_unique_address]] Files<N> files{};
-  std::uint64_t plain_tail = 0, plain_before_checkpoint = 0;  // released names, without effect
 
   bool holds_nothing() const {
     if constexpr (HasFiles<N>) {

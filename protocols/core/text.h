@@ -138,7 +138,7 @@ void AppendText(std::string& out, Ordinal<kLabel> ordinal) {
 void AppendDuration(std::string& out, Duration duration);
 
 // While it exists, this thread prints structs in the form of trails in seed files: Vote{t3 yes no}. That form has no
-// field names, and prints a renamed type by its `kReleasedName`.
+// field names, and prints a renamed type by its `kStoredName`.
 class WithoutFieldNames {
  public:
   WithoutFieldNames();
@@ -196,7 +196,7 @@ constexpr const std::string_view* PrintedNames(const Types<F...>* /*fields*/) {
 // A renamed type keeps its old name in trails, so that `replay` can compare them with those of older seed files.
 template <class T>
 constexpr std::string_view NameInTrails() {
-  if constexpr (requires { T::kReleasedName; }) return T::kReleasedName;
+  if constexpr (requires { T::kStoredName; }) return T::kStoredName;
   return kTypeName<T>;
 }
 

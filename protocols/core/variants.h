@@ -43,18 +43,6 @@ concept AlternativeOf = internal::kHolds<T, V>;
 
 namespace internal {
 
-// A fact that a released node gained later declares `kOptional`, and StepInner gives it only to an outer node that
-// lists it. It also converts to a released fact that says nothing new, so a visitor of the released facts stays
-// complete.
-template <class T, class Wide>
-concept OmittedFrom = T::kOptional && !kHolds<T, Wide>;
-
-template <class Wide, class... A>
-constexpr bool IsOmittedFrom(const std::variant<A...>& narrow) {
-  std::size_t place = 0;
-  return ((place++ == narrow.index() && OmittedFrom<A, Wide>) || ...);
-}
-
 template <class T>
 concept Frequent = T::kFrequent;
 

@@ -60,7 +60,6 @@ struct Config {
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
   // How long a healthy cluster may take to spread a write: the longest backoff, then repairs with each peer in turn.
   core::Duration RecoveryTimeout() const { return tick * (max_backoff + repair_every * (2 * nodes + 4)); }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.minority_serves = convergence::AcksOf(*this) == 1;

@@ -76,7 +76,6 @@ struct Config {
   }
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
   core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4); }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   template <class Draw>
   void Randomize(core::Duration round_trip, Draw&& draw) {

@@ -53,7 +53,6 @@ struct Config {
   std::uint32_t Electorate() const { return convergence::ElectorateOf(*this); }
   // How long a healthy cluster may take to spread a write: a few rounds of exchanges with each peer in turn.
   core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4); }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.every_member_serves = true;

@@ -45,7 +45,6 @@ class Liveness {
   // out.
   void Asked(std::uint32_t client, core::TrueTime now) { SetWants(client, 1, now); }
   void BecomeIdle(std::uint32_t client, core::TrueTime now) { SetWants(client, 0, now); }
-  void Contented(std::uint32_t client, core::TrueTime now) { BecomeIdle(client, now); }  // the released name
   void Served(std::uint32_t client, core::TrueTime now) {
     moved_ = now;  // a read may be answered without anything being committed
     BecomeIdle(client, now);

@@ -71,7 +71,6 @@ class Meter {
   }
   void Served(std::uint32_t endpoint, core::TrueTime now) { BecomeIdle(endpoint, now); }
   void BecomeIdle(std::uint32_t endpoint, core::TrueTime /*now*/) { waits_[endpoint] = 0; }
-  void Contented(std::uint32_t endpoint, core::TrueTime now) { BecomeIdle(endpoint, now); }  // the released name
   void Crashed(std::uint32_t node, core::TrueTime now) {
     BecomeIdle(node, now);
     if (node < applied_.size()) applied_[node] = {};

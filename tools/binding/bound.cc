@@ -373,7 +373,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
 
 Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {
   const std::string workload(WorkloadOf(bound.facts));
-  // Protocols for earlier releases could not declare it, and used these names.
+  // The usual names of such a parameter.
   const std::string compared(bound.compared.value_or(workload.empty() ? "reads" : "decision"));
   return {std::string(name),
           std::string(summary),

@@ -36,7 +36,3 @@ install(FILES ${PROJECT_BINARY_DIR}/to_install/faultlineConfig.cmake tools/cmake
 set(WITHOUT_OUTPUTS PATTERN build EXCLUDE PATTERN found EXCLUDE)  # of examples that were tried in the tree
 install(DIRECTORY docs DESTINATION share/doc/faultline COMPONENT manual ${WITHOUT_OUTPUTS})
 install(FILES README.md CHANGELOG.md CONTRIBUTING.md LICENSE DESTINATION share/doc/faultline COMPONENT manual)
-# The released paths of the examples. These are copies, because `cp -r` of a symbolic link would copy only the link.
-install(DIRECTORY docs/examples/libraft/ DESTINATION share/faultline/example_libraft ${WITHOUT_OUTPUTS})
-install(DIRECTORY docs/examples/ngtcp2/ DESTINATION share/faultline/example_ngtcp2 ${WITHOUT_OUTPUTS})
-install(DIRECTORY docs/examples/ledger/ DESTINATION share/faultline/example ${WITHOUT_OUTPUTS})

@@ -29,8 +29,7 @@ struct Fleet {
   std::string image;
   std::string claim;  // Kubernetes: the volume of the corpora
   std::string setup;  // GitHub: a shell command
-  // `--for`. The initialiser lets released code omit the field without a warning.
-  std::optional<std::chrono::nanoseconds> duration = std::nullopt;
+  std::optional<std::chrono::nanoseconds> duration{};  // `--for`
   // Some scenario runs whole programs. The default seccomp profile of containers refuses their `personality` call.
   bool runs_programs = false;
   std::string test{};  // "-- COMMAND", quoted for a shell; empty: the shards run scenarios

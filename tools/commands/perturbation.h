@@ -37,8 +37,4 @@ std::string OwnProgram();
 // A fingerprint of the program's file, which changes with the code; empty if the file cannot be read.
 std::string OwnFingerprint();
 
-// Released names.
-using Way = Perturbation;
-inline std::vector<Perturbation> Ways() { return Perturbations(); }
-
 }  // namespace tools

@@ -215,8 +215,4 @@ std::vector<Exhibit> Exhibits(const Comparison& comparison);
 // a result of the comparison, and no failure.
 int ExitCodeOf(const Comparison& comparison);
 
-// Released names.
-using Share = AnswerCounts;
-using Standing = ProtocolResult;
-
 }  // namespace tools

@@ -104,7 +104,4 @@ class MarginSearch {
   std::vector<std::string> invariants_;  // sorted
 };
 
-// Released names.
-using Finding = MarginResult;
-
 }  // namespace tools

@@ -22,9 +22,6 @@ sim::Delay AwaitedAnswer(sim::Plan plan);
 std::string ShortTimeout(const Protocol& protocol, const sim::Plan& plan, core::Duration answer,
                          const std::string& compared_as = "");
 
-// Only for released programs. Adds the diagnosis to a violation of `majority-serves`, `progress` or `livelock-freedom`.
-void NameShortTimeout(const Protocol& protocol, const sim::Plan& plan, sim::Report& report);
-
 // Raises each timeout of the protocol until it allows an answer that takes `answer`, as far as the protocol accepts.
 void LengthenTimeouts(const Protocol& protocol, core::Duration answer, sim::Plan& plan);
 

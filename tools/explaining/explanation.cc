@@ -21,7 +21,6 @@
 #include "tools/explaining/lost_span.h"
 #include "tools/explaining/mistake.h"
 #include "tools/explaining/protocol_story.h"
-#include "tools/explaining/released_recordings.h"
 #include "tools/explaining/story.h"
 #include "tools/explaining/told_wait.h"
 #include "tools/explaining/way_lines.h"
@@ -72,7 +71,6 @@ class Explainer {
       if (!asked_) return absl::NotFoundError("no call or export of this run has that span or trace");
     }
     told_.last_event = last_ = LastEventOf(told_.report);
-    if (!told_.report.timeline) untimed_ = EntriesOfRecording(told_.report);
     if (const auto& timeline = told_.report.timeline; timeline && !timeline->events.empty() && tell_ == nullptr)
       told_.start_lines = timeline->events.front().entries.size() - 1;  // without "the run starts"
     if (explains_violation()) told_.seen = SeenByClients(violation().monitor, recorded_);
@@ -124,9 +122,9 @@ class Explainer {
   void ForEachEntry(std::uint64_t first, std::uint64_t end,
                     absl::FunctionRef<void(std::uint64_t event, const sim::Entry&)> visit) const {
     const sim::Timeline* timeline = told_.report.timeline.get();
-    end = std::min<std::uint64_t>(end, timeline != nullptr ? timeline->events.size() : untimed_.size());
+    end = std::min<std::uint64_t>(end, timeline != nullptr ? timeline->events.size() : 0);
     for (std::uint64_t event = first == 1 ? 0 : first; event < end; ++event) {
-      for (const sim::Entry& entry : timeline != nullptr ? timeline->events[event].entries : untimed_[event]) {
+      for (const sim::Entry& entry : timeline->events[event].entries) {
         if (!IsFiller(entry)) visit(std::max<std::uint64_t>(event, 1), entry);
       }
     }
@@ -446,7 +444,6 @@ class Explainer {
   std::uint64_t last_ = 0;        // the event at which the explanation ends
   std::set<std::uint64_t> seen_;  // events
   Explanation told_;
-  std::vector<std::vector<sim::Entry>> untimed_;  // by event, if the report has no timeline
 };
 
 }  // namespace

@@ -117,9 +117,6 @@ struct ExplainHow {
   bool tells_slowest = false;  // of a run that holds and has lost no span: its slowest span or request
 };
 
-// A released name: sim::WordsOf for a line of a recording in the wording of commit 92c520c9.
-std::string InWords(const std::string& text);
-
 // FailedPrecondition: the run violates nothing. NotFound: it lacks the span, trace or event of the question.
 absl::StatusOr<Explanation> Explain(const Experiment& experiment, std::uint64_t seed, const ExplainHow& how);
 

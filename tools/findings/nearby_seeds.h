@@ -27,10 +27,4 @@ std::optional<std::uint64_t> NearbyFailingSeed(const Experiment& experiment, std
                                                const Failure& recorded, const std::atomic<bool>* stop,
                                                const std::function<void(std::uint64_t)>& progress = {});
 
-// Released names.
-inline std::optional<std::uint64_t> SeedElsewhere(const Experiment& experiment, std::uint64_t seed,
-                                                  const std::string& monitor, std::atomic<bool>* stop) {
-  return NearbyViolatingSeed(experiment, seed, monitor, stop);
-}
-
 }  // namespace tools

@@ -1,8 +1,10 @@
 // The outcome of a replay that gives exit status 0.
 #pragma once
 
+#include <cstdint>
+
 namespace tools {
 
-enum class ReplayExpect { kRecorded, kHolds, kViolated };  // NOLINT(performance-enum-size): a released type
+enum class ReplayExpect : std::uint8_t { kRecorded, kHolds, kViolated };
 
 }  // namespace tools

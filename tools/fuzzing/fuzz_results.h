@@ -127,11 +127,4 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
 // Merges two parts of one campaign. An error says how their campaigns differ, or which runs overlap.
 absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b);
 
-// Released names. comparison.h and margin.h released them for other types. In this namespace, they are ambiguous only
-// for code that includes both headers and uses the name.
-inline namespace fuzzing {
-using Share = ShardProgress;
-using Finding = ShrunkViolation;
-}  // namespace fuzzing
-
 }  // namespace tools

@@ -34,13 +34,4 @@ std::vector<faultline::scenarios::SeedFile> WithDefaultTiming(const faultline::s
 // Removes 1, 2, 4, … consecutive parts of a random kind.
 SeedFile WithoutSomeParts(const SeedFile& file, Dice& dice);
 
-// Released names.
-inline faultline::scenarios::SeedFile Sketch(const faultline::scenarios::SeedFile& file, std::uint32_t most_nodes,
-                                             std::uint64_t number) {
-  return RandomCandidate(file, most_nodes, number);
-}
-inline faultline::scenarios::SeedFile Variation(const faultline::scenarios::SeedFile& file, std::uint64_t number) {
-  return MutatedCandidate(file, number);
-}
-
 }  // namespace scenarios

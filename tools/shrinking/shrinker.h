@@ -94,9 +94,4 @@ struct Counterfactuals {
 };
 Counterfactuals Ablate(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options);
 
-// Released names.
-inline Counterfactuals Weigh(const Shrunk& cause, const std::string& monitor, const ShrinkOptions& options) {
-  return Ablate(cause, monitor, options);
-}
-
 }  // namespace tools

@@ -54,11 +54,6 @@ inline bool Violates(const absl::StatusOr<sim::Report>& report, const std::strin
   return report.ok() && Violates(*report, monitor);
 }
 
-// Only for released programs; faultline uses Plan::caveats. They turn a violation of `progress`, or of any invariant
-// about service, into an undecided result.
-void Excuse(const std::string& why, sim::Report& report);
-void ExcuseService(const std::string& why, sim::Report& report);
-
 // The run is inconclusive only because its faults tested nothing. That fails many runs only if none is tested.
 bool IsUntested(const sim::Report& report);
 bool IsTested(const sim::Report& report);

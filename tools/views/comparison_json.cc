@@ -109,8 +109,6 @@ void Write(const Lapses& lapses, Writer& out) {
   const core::Duration most = lapses.most_patience.value_or(core::Duration{});
   out.Time("least_recovery_timeout_ns", least);
   out.Time("most_recovery_timeout_ns", most);
-  out.Time("least_patience_ns", least);  // the released names
-  out.Time("most_patience_ns", most);
   out.Time("storm_ns", lapses.storm);
   out.Time("total_ns", lapses.unavailable);
   out.Time("longest_ns", lapses.longest);
@@ -199,12 +197,11 @@ void Write(const Comparison& comparison, const ProtocolResult& standing, Writer&
   }
   out.Whole("violated", standing.summary.violated);
   out.Whole("inconclusive", standing.summary.inconclusive);
-  const std::vector<Reading> others = WriteReleasedReadings(ReadingsOf(standing.summary, &standing.measures), out);
   out.Key("timers");
   out.BeginObject();
   for (const auto& [key, value] : standing.timers) out.Text(key, value);
   out.EndObject();
-  WriteReadings(others, out);
+  WriteReadings(ReadingsOf(standing.summary, &standing.measures), out);
   out.EndObject();
 }
 

@@ -390,7 +390,6 @@ std::string ShrinkJson(const ShrinkOutcome& outcome, const std::string& file, co
     out.BeginObject();
     out.Text("part", scenarios::DescribePart(outcome.last.file, part.part, part.place));
     out.Text("ablation", AblationLabel(part, ablation));
-    out.Text("worth", AblationLabel(part, ablation));  // the released name
     out.Whole("violated_without", part.without);
     if (part.errors > 0) out.Whole("errors_without", part.errors);
     out.EndObject();

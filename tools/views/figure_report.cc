@@ -179,16 +179,4 @@ void WriteReadings(const std::vector<Reading>& readings, FieldWriter& out) {
   for (const Reading& reading : readings) figure_report::WriteReading(reading, out);
 }
 
-std::vector<Reading> WriteReleasedReadings(std::vector<Reading> readings, FieldWriter& out) {
-  for (const char* key :
-       {"elections", "availability_ppm", "false_deaths", "failures_detected", "failures_undetected",
-        "mean_time_to_detect_ns", "longest_time_to_detect_ns", "available_ppm", "longest_outage_ns"}) {
-    const auto reading = std::ranges::find(readings, key, &Reading::Key);
-    if (reading == readings.end()) continue;
-    figure_report::WriteReading(*reading, out);
-    readings.erase(reading);
-  }
-  return readings;
-}
-
 }  // namespace tools

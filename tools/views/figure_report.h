@@ -23,7 +23,5 @@ std::string AllFiguresText(const Summary& summary);
 
 // Adds a field for each reading to the open object. A time that never ended is null.
 void WriteReadings(const std::vector<Reading>& readings, FieldWriter& out);
-// Writes the figures that `sweep` and `compare` had before the others, in their released order, and returns the rest.
-std::vector<Reading> WriteReleasedReadings(std::vector<Reading> readings, FieldWriter& out);
 
 }  // namespace tools

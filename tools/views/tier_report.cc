@@ -58,7 +58,7 @@ std::string EarlyDecisionsText(const sim::TierCounts& counts) {
 
 bool HasTiers(const SweepColumn& column) { return !column.counts.destinations.empty(); }
 
-// The released fields of a column, which are there even if they do not apply.
+// The fields that each column has, even if they do not apply.
 std::vector<std::pair<std::string_view, std::uint64_t>> SweptTotals(const SweepColumn& column) {
   if (HasTiers(column)) return {{"spans_emitted", EmittedSpans(column.counts)}};
   const Summary& summary = column.summary;
@@ -200,7 +200,7 @@ std::string SweepJson(const std::string& scenario, const std::vector<SweepColumn
       out.Whole(name, total);
       std::erase_if(readings, [key = name](const Reading& reading) { return reading.Key() == key; });
     }
-    WriteReadings(WriteReleasedReadings(std::move(readings), out), out);
+    WriteReadings(readings, out);
     out.EndObject();
   }
   out.EndArray();

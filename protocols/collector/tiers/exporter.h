@@ -86,8 +86,6 @@ struct Exporter {
     }
   }
 
-  void On(core::NodeId, const Ready&) {}  // a released name, without effect
-
  private:
   const ExporterConfig& ConfigIn(const Context& context) const { return context.tier.exporters[place]; }
   bool RoutesFirst(const Context& context) const { return ConfigIn(context).resolver && !ConfigIn(context).outer; }

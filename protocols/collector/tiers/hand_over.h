@@ -27,7 +27,6 @@ namespace collector::inline shipped::tiers {
 
 struct HandOver {
   static constexpr core::Duration kHeartbeat = kHandOverHeartbeat;
-  static constexpr QueueConfig kForwarding = kHandOverQueue;  // the released name
 
   struct Shard {
     Ownership known;

@@ -17,15 +17,6 @@ namespace collector::inline shipped::tiers {
 
 using tracing::TraceId;
 
-// --- released names, without effect ---
-
-struct Probe {
-  std::uint64_t round{};
-};
-struct Ready {
-  std::uint64_t round{};
-};
-
 // --- hand_over.h ---
 
 struct Ownership {
@@ -96,8 +87,12 @@ struct Push {
   bool unasked{};  // sent by its writer immediately, not in answer to a Pull
 };
 
+// A digest includes a message's place among the alternatives, so these keep two places that no message has.
+template <int kPlace>
+struct Vacant {};
+
 struct PeerMessage {
-  std::variant<Probe, Ready, Heartbeat, TakeShard, Fetch, Fetched, Acquire, Granted, Pull, Push> value;
+  std::variant<Vacant<0>, Vacant<1>, Heartbeat, TakeShard, Fetch, Fetched, Acquire, Granted, Pull, Push> value;
   void AppendTo(std::string& text) const { core::AppendText(text, value); }
 };
 

@@ -31,8 +31,7 @@ struct TierRecord {
 // No earlier record is needed.
 struct QueuesEmptied {
   static constexpr bool kCheckpoint = true;
-  // An outer node that lists only TierRecord writes an empty one, and keeps its journal.
-  operator TierRecord() const { return {}; }  // NOLINT(google-explicit-constructor)
+}; }  // NOLINT(google-explicit-constructor)
 };
 // Fires at the earliest deadline of any component.
 struct TierTimer {

@@ -194,9 +194,8 @@ struct Pipeline {
     context.env.Arm({}, {wait, wait});
   }
 
-  // Released names, without effect.
-  void On(core::NodeId, const Probe&, const Context&) const {}
-  void On(core::NodeId, const Ready&, const Context&) {}
+  template <int kPlace>
+  void On(core::NodeId /*from*/, const Vacant<kPlace>& /*m*/, const Context& /*context*/) const {}
 
   void AppendTo(std::string& text) const { text += core::Texts(process.phase, ", ", process.level.owed, " spans"); }
 

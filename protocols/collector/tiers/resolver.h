@@ -16,9 +16,6 @@ namespace collector::inline shipped::tiers {
 
 struct Resolver {
   Members listed{};
-  Members answered{};  // this and the next two are released names, without effect
-  std::uint64_t round{};
-  std::uint32_t probes{};
   core::LocalTime due = kNever;
   core::List<std::uint32_t> addresses{};  // by member: the incarnation that got the listed address
   HashRing ring{};
@@ -44,10 +41,6 @@ struct Resolver {
     }
     if (ready != 0 && (ready != listed || moved)) Adopt(ready, members, config);
   }
-
-  // Released names, without effect.
-  static constexpr std::uint32_t kProbes = 3;
-  void On(core::NodeId, const Ready&, Nodes) {}
 
  private:
   void Adopt(Members ready, Nodes members, const ResolverConfig& config) {

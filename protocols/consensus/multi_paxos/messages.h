@@ -92,7 +92,6 @@ struct Config {
 
   // The recovery timeout: how long a healthy cluster may take to resume work. One election.
   core::Duration RecoveryTimeout() const { return election_timeout.max; }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   // How long, on the leader's clock, no other node gets a promise from a majority that has heard from the leader.
   // Allows for fast clocks on the acceptors and a slow clock on the leader.
@@ -134,7 +133,7 @@ struct Suspect {
   Ballot promised;  // the sender's promised ballot
 };
 struct SuspectReply {
-  static constexpr std::string_view kReleasedName = "Opinion";
+  static constexpr std::string_view kStoredName = "Opinion";
   Ballot asked;  // echoes Suspect
   bool agrees{};
   Ballot promised;
@@ -182,7 +181,5 @@ struct CatchUp {
   Index snapshot;          // the index of the snapshot being received; 0: none
   std::uint64_t offset{};  // the number of its pieces received so far
 };
-
-using Opinion = SuspectReply;  // the released name
 
 }  // namespace multi_paxos::inline shipped

@@ -86,7 +86,6 @@ struct Config {
 
   // The recovery timeout: how long a healthy cluster may take to resume work. One election.
   core::Duration RecoveryTimeout() const { return election_timeout.max; }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   // How long, on the leader's clock, no other node can be elected after a majority has heard from the leader. Allows
   // for fast clocks on the voters and a slow clock on the leader (thesis, §6.4.1).

@@ -92,7 +92,6 @@ struct Config {
   // The recovery timeout: how long a healthy cluster may take to resume work. It must time out on lost peers, elect a
   // leader and synchronise a quorum.
   core::Duration RecoveryTimeout() const { return tick * (init_limit + sync_limit) + 5 * settle.max; }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
 
   core::Needs Needs() const {
     core::Needs needs = replication::NeedsOf(*this, std::nullopt);

@@ -23,11 +23,10 @@
 namespace zab::inline shipped {
 
 struct ReceivedVote {
-  static constexpr std::string_view kReleasedName = "Opinion";
+  static constexpr std::string_view kStoredName = "Opinion";
   NodeId voter{};
   Vote vote;
 };
-using Opinion = ReceivedVote;  // the released name
 
 class Tally {
  public:
@@ -58,8 +57,6 @@ class Tally {
   Iterator begin() const { return {this, 0}; }
   Iterator end() const { return {this, size()}; }
   const ReceivedVote& operator[](std::size_t place) const { return votes_[core::Number(order_[place])]; }
-
-  void push_back(const ReceivedVote& received) { Put(received); }  // a released tally was a list
 
   // Replaces the voter's previous vote.
   void Put(const ReceivedVote& received) {

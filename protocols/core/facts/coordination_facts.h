@@ -90,12 +90,9 @@ struct ResourceAccessed {
 };
 // This resource is a counter that starts at 0, and each write is meant to increment it.
 struct CounterAccessed {
-  static constexpr bool kOptional = true;
   SessionId holder;
   bool write{};
   std::uint64_t value{};  // after the access
-  // Repeats the fact before it; see `kOptional` in variants.h.
-  operator ResourceAccessed() const { return {0, holder, std::nullopt}; }  // NOLINT(google-explicit-constructor)
 };
 // This resource has refused an access, because it has seen a higher token.
 struct AccessRefused {

@@ -28,7 +28,7 @@ struct ReadPermitted {
   core::Index index;
   LeaseVoters lease{};
 
-  // Conversations compare this text, so it stays as released.
+  // Conversations compare this text.
   void AppendTo(std::string& text) const { text += core::Texts("ReadPermitted{", request, " ", index, "}"); }
 };
 

@@ -162,28 +162,21 @@ struct ReportMerged {
   std::uint64_t reports{};  // the number of reports in the record after the merge
 };
 
-// --- optional facts (variants.h), which convert to the end of an empty trace ---------
-
 // This collector has finished a graceful shutdown before its deadline, and stops now.
 struct CollectorDrained {
-  static constexpr bool kOptional = true;
   bool flushes{};                               // false: its configuration drops some spans at every shutdown
-  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 // This balancer has chosen a member of the next tier by the trace's id.
 struct TraceRouted {
-  static constexpr bool kOptional = true;
   TraceId trace;
   std::uint64_t listed{};     // one bit for each member on its list
   std::uint64_t addresses{};  // a hash of the exporter's identity and its members' addresses
   std::uint32_t member{};
-  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 
 // These two say where a span is inside a collector. They prove nothing: the witness (tools/witness/) keeps its own
 // accounts of them, with the engine's clock and the scenario's settings.
 struct QueueChanged {
-  static constexpr bool kOptional = true;
   enum class Change : std::uint8_t {
     kOffered,    // a caller wants a place for a request
     kRejected,   // it gets none
@@ -198,11 +191,9 @@ struct QueueChanged {
   std::uint64_t request{}, spans{}, bytes{};
   std::uint64_t sequence{};                     // of an attempt
   core::LocalTime deadline{};                   // of the caller
-  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 
 struct ProcessorChanged {
-  static constexpr bool kOptional = true;
   enum class Change : std::uint8_t {
     kGrouped,      // groupbytrace holds this span
     kUngrouped,    // it releases this trace
@@ -217,7 +208,6 @@ struct ProcessorChanged {
   TraceId trace{};
   Fingerprint content{};
   std::uint64_t spans{};
-  operator SpanAdjusted() const { return {}; }  // NOLINT(google-explicit-constructor)
 };
 
 using OnlyForWitness = std::variant<QueueChanged, ProcessorChanged>;

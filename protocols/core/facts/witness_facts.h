@@ -6,7 +6,6 @@
 #include <string_view>
 #include <variant>
 
-#include "protocols/core/facts/promise_facts.h"  // as released
 #include "protocols/core/facts/span_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 

@@ -83,7 +83,6 @@ struct Config {
   core::Duration RecoveryTimeout() const {
     return LongestSuspicion() + (probe_interval.max + PushPullInterval().max) * (2 * nodes + 4);
   }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.probe = probe_interval.max * (1 + std::int64_t{max_health.value_or(0)});

@@ -46,7 +46,6 @@ struct Config {
   }
   // Time to detect a silent member, for another coordinator to take over, and for an excluded node to ask to rejoin.
   core::Duration RecoveryTimeout() const { return pause.max * (2 * nodes + 4 * silence + 8); }
-  core::Duration Patience() const { return RecoveryTimeout(); }  // the released name
   [[nodiscard]] core::Needs Needs() const {
     core::Needs needs;
     needs.every_member_serves = true;

@@ -151,7 +151,7 @@ struct Joined {
 // A node's view state: its place in the chain of views, and its promise and vote as an acceptor.
 template <machines::Convergent M>
 struct ViewState {
-  static constexpr std::string_view kReleasedName = "Standing";
+  static constexpr std::string_view kStoredName = "Standing";
   Successor<M> current;                       // installed last; keeps its data until all members install it
   std::optional<convergence::Store<M>> base;  // the view's initial state, until all new members have it
   Index stopped;
@@ -170,8 +170,5 @@ struct Checkpoint {
 template <machines::Convergent M>
 using Records =
     std::variant<Written<M>, Executed<M>, Stable, Promised, Voted<M>, Stopped, Installed<M>, Joined<M>, Checkpoint<M>>;
-
-template <machines::Convergent M>
-using Standing = ViewState<M>;  // the released name
 
 }  // namespace virtual_synchrony::inline shipped

@@ -21,7 +21,7 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "protocols/tracing/files/trace_content.h"  // kMaxTraceFileBytes was released here
+#include "protocols/tracing/files/trace_content.h"
 #include "protocols/tracing/span.h"
 
 namespace tracing::inline shipped {

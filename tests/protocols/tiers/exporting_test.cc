@@ -375,9 +375,9 @@ TEST(TierNode, CopyIsIndependentOfTheOriginal) {
 
 TEST(TierNode, BoxedMessageSurvivesEncodingAndDecoding) {
   TierMessage sent, read;
-  sent.content.Open() = {Probe{7}};
+  sent.content.Open() = {Fetch{7, {}}};
   ASSERT_TRUE(core::FromWire(core::ToWire(sent), read));
-  EXPECT_EQ(core::Text(read), "TierMessage{Probe{7}}");
+  EXPECT_EQ(core::Text(read), "TierMessage{Fetch{round: 7, traces: []}}");
 }
 
 }  // namespace

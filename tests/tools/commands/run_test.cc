@@ -116,31 +116,6 @@ TEST_F(Runs, AMissingViolationExitsWithOneIfItsMonitorMadeChecks) {
   EXPECT_EQ(Run(Holds, {3, 3}, "expect { violates: \"vote-once\" }").code, kInconclusive);
 }
 
-// If a configuration cannot make progress, that is reported but is not a violation. No other invariant is excused.
-TEST(Excuse, AppliesOnlyToProgress) {
-  const auto violated = [](const std::string& monitor) {
-    sim::Report report;
-    report.monitors = {{monitor, sim::Outcome::kViolated, 3, "no answer"}};
-    report.violation = sim::Violation{monitor, 100, 4120ms, std::nullopt, "no answer"};
-    return report;
-  };
-  sim::Report progress = violated("progress");
-  Excuse("12 clients share 2 sessions", progress);
-  EXPECT_FALSE(progress.violation);
-  EXPECT_EQ(progress.excused, "12 clients share 2 sessions");
-  EXPECT_EQ(progress.monitors[0].outcome, sim::Outcome::kInconclusive);
-  EXPECT_EQ(progress.monitors[0].explanation, "no answer: 12 clients share 2 sessions");
-  for (const char* other : {"vote-once", "core-convergence", "one-leader-followed"}) {
-    sim::Report report = violated(other);
-    Excuse("12 clients share 2 sessions", report);
-    EXPECT_TRUE(report.violation) << other;
-    EXPECT_EQ(report.excused, "") << other;
-  }
-  sim::Report owed = violated("progress");
-  Excuse("", owed);
-  EXPECT_TRUE(owed.violation);
-}
-
 // A monitor that abandoned its check says why, even if it had made no checks.
 TEST_F(Runs, AMonitorThatAbandonedItsCheckSaysWhy) {
   const auto gave_up = [](const Job& job) {

@@ -52,7 +52,6 @@ const std::string kShipped =
 
 // ---- the matrix of the shipped scenario ------------------------------------------------------
 
-static_assert(std::is_same_v<tools::Standing, tools::ProtocolResult>, "the released name");
 
 TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
   const Result result = Faultline(kShipped + "--seeds 1..6 --verbose");

@@ -17,33 +17,21 @@ namespace {
 using namespace std::chrono_literals;
 using testing::HasSubstr;
 
-// A run in which an answer took up to `answer`, and which violated this monitor.
-sim::Report Violated(const std::string& monitor, core::Duration answer) {
-  sim::Report report;
-  report.service.emplace();
-  report.service->answer = answer;
-  report.violation = sim::Violation{monitor, 0, {}, {}, "nobody was served"};
-  return report;
-}
-
-std::string SaidOf(const std::string& protocol, sim::Report report, std::vector<core::Parameter> config = {}) {
+std::string SaidOf(const std::string& protocol, core::Duration answer, std::vector<core::Parameter> config = {}) {
   sim::Plan plan;
   plan.nodes = 5;
   plan.config = std::move(config);
-  NameShortTimeout(Catalog().find(protocol)->second, plan, report);
-  return report.violation->explanation;
+  return ShortTimeout(Catalog().find(protocol)->second, plan, answer);
 }
 
 TEST(ShortTimeouts, AreReportedWithASufficientValue) {
-  EXPECT_THAT(SaidOf("raft", Violated("majority-serves", 200ms)),
-              HasSubstr("try --set cluster.config.election_timeout=1.2s..2.4s"));
-  EXPECT_THAT(SaidOf("zab", Violated("majority-serves", 200ms)), HasSubstr("try --set cluster.config.tick=200ms"));
+  EXPECT_THAT(SaidOf("raft", 200ms), HasSubstr("try --set cluster.config.election_timeout=1.2s..2.4s"));
+  EXPECT_THAT(SaidOf("zab", 200ms), HasSubstr("try --set cluster.config.tick=200ms"));
 }
 
-TEST(ShortTimeouts, AreNotBlamedForUnrelatedViolations) {
-  EXPECT_EQ(SaidOf("raft", Violated("election-safety", 200ms)), "nobody was served");
-  EXPECT_EQ(SaidOf("raft", Violated("majority-serves", 20ms)), "nobody was served") << "the timeouts are long enough";
-  EXPECT_EQ(SaidOf("raft", Violated("majority-serves", 200ms), {{"election_timeout", "1s..2s"}}), "nobody was served");
+TEST(ShortTimeouts, AreNotBlamedIfTheyAreLongEnough) {
+  EXPECT_EQ(SaidOf("raft", 20ms), "");
+  EXPECT_EQ(SaidOf("raft", 200ms, {{"election_timeout", "1s..2s"}}), "");
 }
 
 // Otherwise a swarm would draw configurations that cannot serve clients.
