@@ -1,4 +1,4 @@
-// Measures: the figures of a run that need an observer of their own. RunExtras::has_measures asks for them.
+// Measures: the figures of a run that need an observer of their own. RunOptions::has_measures asks for them.
 #pragma once
 
 #include <cstdint>

@@ -2,9 +2,7 @@
 // host or memory addresses.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <memory>
 #include <optional>
@@ -27,15 +25,12 @@
 namespace sim {
 
 namespace programs {
-struct Capture;
 struct ProgramsReport;
 }  // namespace programs
 
 struct Measures;
 struct PromiseCounts;
 struct ServiceLevels;
-class ServiceObserver;
-class ExportObserver;
 
 enum class Outcome : std::uint8_t { kHolds, kViolated, kInconclusive };
 
@@ -216,43 +211,6 @@ struct TimelineOptions {
   bool lines = true;                        // false: fill neither Report::recording nor Timeline::Event::lines
   bool outputs = false;                     // fill Timeline::writes and Timeline::timers, from `fields_from_event` on
   std::optional<core::Fingerprint> span{};  // fill Timeline::Packet::with_span
-};
-
-struct Breakpoint;  // see observers/breakpoint.h
-class SpanSearch;
-
-struct Report;
-struct Entry;
-struct EntrySource;
-
-// A new option of a run goes here. tools::RunRequest, tools::Job and sim::RunOptions pass the struct on whole. Their
-// other fields stay where they are, because released programs initialise them by name.
-struct RunExtras {
-  bool whole_trail = false;                      // with `trail`: no limit on its length
-  std::optional<TimelineOptions> timeline{};     // with `record`: fill Report::timeline
-  std::uint64_t vitals_every = 1024;             // events between two checks of facts::Vitals and `stop`; at least 1
-  std::atomic<std::int64_t>* reached = nullptr;  // receives the simulated time in nanoseconds, for a progress line
-  const programs::Capture* capture = nullptr;    // for programs: receives their packets and files
-  bool confirms = true;                          // for programs: repeat a run that violates an invariant
-  Breakpoint* breakpoint = nullptr;
-  // With Plan::settles_until_done: whether a run with these results needs more time. tools::Run sets it.
-  std::function<bool(Report)> is_pending{};
-  bool seeks_causes = true;  // control runs test which settings a failure depends on (tools/experiments/hints.h)
-  // With `record`: sets the phrase and count of a fact's entry, or returns false if it has no words for that fact.
-  bool (*fact_words)(const EntrySource& fact, Entry& entry) = nullptr;
-  bool has_witness = true;     // of collectors (tools/witness/); false: the invariants that need it do not apply
-  bool has_measures = false;   // fill Report::measures
-  bool has_invariants = true;  // false, only with collectors: the report has counts, but no verdict
-  ServiceObserver* service_observer = nullptr;  // see service_levels.h
-  // For programs, if only one rule of safety about their facts is of interest. The run ends once the healed nodes have
-  // caught up, but not before this event. See tools/findings/trial_end.h.
-  std::optional<std::uint64_t> ends_early_from{};
-  // With Plan::settles_until_done: whether a workload needs more time, whatever the invariants say. The binding sets
-  // it.
-  std::function<bool()> asks_for_time{};
-  SpanSearch* span_search = nullptr;             // see observers/span_search.h
-  ExportObserver* export_observer = nullptr;     // see waits.h; the binding sets it
-  std::optional<core::Fingerprint> told_span{};  // see ServiceLevels::told_wait
 };
 
 struct Report {

@@ -15,12 +15,12 @@
 namespace sim::internal {
 
 void Recorder::Add(std::uint64_t event, core::Duration now, Entry entry) {
-  if (!extras.timeline || extras.timeline->lines) {
+  if (!options.timeline || options.timeline->lines) {
     std::string& line = lines.emplace_back(std::to_string(event) + " ");
     core::AppendDuration(line, now);
     line.append("  ").append(TextOf(entry));
   }
-  if (!extras.timeline) return;
+  if (!options.timeline) return;
   if (entry.phrase == nullptr) return entries.push_back(std::move(entry));
   // In a timeline, the like facts of an event share an entry.
   const auto is_like = [&](const Entry& other) { return other.phrase == entry.phrase && other.node == entry.node; };
@@ -31,9 +31,9 @@ void Recorder::Add(std::uint64_t event, core::Duration now, Entry entry) {
 }
 
 void Recorder::Add(std::uint64_t event, core::Duration now, const EntrySource& source) {
-  if (source.fact != nullptr && extras.fact_words != nullptr) {
+  if (source.fact != nullptr && options.fact_words != nullptr) {
     Entry entry{.kind = source.kind, .node = core::NodeId{source.node}, .type = source.type};
-    if (extras.fact_words(source, entry)) return Add(event, now, std::move(entry));
+    if (options.fact_words(source, entry)) return Add(event, now, std::move(entry));
   }
   Add(event, now, EntryOf(source));
 }
@@ -224,10 +224,9 @@ void ReportViolation(const Broken& broken, const Plan& plan, const Engine& engin
 
 // The number of the next event after which the run loop has work besides stepping.
 std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions& options) {
-  if (options.trail || options.extras.timeline || options.extras.breakpoint != nullptr ||
-      options.extras.span_search != nullptr)
+  if (options.trail || options.timeline || options.breakpoint != nullptr || options.span_search != nullptr)
     return events + 1;
-  const std::uint64_t every = options.extras.vitals_every;
+  const std::uint64_t every = options.vitals_every;
   const std::uint64_t next = std::min(plan.max_events, (events / every + 1) * every);
   return options.fresh && options.fresh->after_event > events ? std::min(next, options.fresh->after_event) : next;
 }
@@ -237,9 +236,9 @@ std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& o
   const std::uint64_t events = watched.engine().events();
   if (!watched.engine().cut_short().empty()) return watched.engine().cut_short();
   if (events >= plan.max_events) return "budget of " + std::to_string(plan.max_events) + " events";
-  if (events % options.extras.vitals_every != 0) return "";
+  if (events % options.vitals_every != 0) return "";
   watched.JudgeVitals();
-  if (options.extras.reached != nullptr) *options.extras.reached = watched.engine().now().count();
+  if (options.reached != nullptr) *options.reached = watched.engine().now().count();
   return options.stop != nullptr && options.stop->load(std::memory_order_relaxed) ? "stopped" : "";
 }
 
@@ -293,10 +292,10 @@ class RunLoop {
       : watched_(watched), engine_(watched.engine()), plan_(plan), options_(options) {
     if (options.trail) {
       engine_.KeepRequests();
-      trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.extras.whole_trail);
+      trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.whole_trail);
     }
-    if (options.extras.timeline) timeline_.emplace(watched, shape, *options.extras.timeline, plan.max_events);
-    engine_.ObserveWaits(options.extras.service_observer, options.extras.export_observer);
+    if (options.timeline) timeline_.emplace(watched, shape, *options.timeline, plan.max_events);
+    engine_.ObserveWaits(options.service_observer, options.export_observer);
     if (options.record) engine_.KeepLog([this](Entry entry) { RecordLog(std::move(entry)); });
     report_.seed = options.seed;
   }
@@ -310,7 +309,7 @@ class RunLoop {
     }
     if (crash) EndEventWith(*crash);
     ReportWatched(watched_, plan_, report_);
-    if (options_.extras.has_measures && report_.levels && !crash) {
+    if (options_.has_measures && report_.levels && !crash) {
       report_.levels->stored_bytes = watched_.StoredBytes();
       report_.levels->bytes_between_regions = watched_.BytesBetweenRegions();
     }
@@ -360,9 +359,9 @@ class RunLoop {
   // At the end of the time to settle.
   bool GetsMoreTime() {
     watched_.JudgeVitals();
-    if (!options_.extras.is_pending || !engine_.MaySettleLonger()) return false;
+    if (!options_.is_pending || !engine_.MaySettleLonger()) return false;
     if (watched_.broken().name != nullptr && !SettlesPastViolations()) return false;
-    if (options_.extras.asks_for_time && options_.extras.asks_for_time())
+    if (options_.asks_for_time && options_.asks_for_time())
       return SettleLonger({.work = core::Details::Work::kShrinking});
     Report preview;
     ReportEngine(engine_, plan_, preview);
@@ -378,7 +377,7 @@ class RunLoop {
       if (is_violated && monitor.work == core::Details::Work::kNone) return false;
       pending = {std::max(pending.work, monitor.work), pending.is_overdue || is_violated};
     }
-    if (!pending.is_overdue && !options_.extras.is_pending(std::move(preview))) return false;
+    if (!pending.is_overdue && !options_.is_pending(std::move(preview))) return false;
     return SettleLonger(pending);
   }
   bool SettleLonger(PendingWork pending) {
@@ -398,7 +397,7 @@ class RunLoop {
     };
     if (trail_) trail_->Note(engine_, node);
     if (timeline_) timeline_->Note();
-    if (options_.extras.span_search != nullptr) options_.extras.span_search->Note(watched_);
+    if (options_.span_search != nullptr) options_.span_search->Note(watched_);
     if (breakpoint_ != nullptr) breakpoint_->After(engine_.events(), engine_.touched());
   }
 
@@ -414,7 +413,7 @@ class RunLoop {
   Engine& engine_;
   const Plan& plan_;
   const RunOptions& options_;
-  Breakpoint* const breakpoint_ = options_.extras.breakpoint;
+  Breakpoint* const breakpoint_ = options_.breakpoint;
   std::optional<AnyTrailRecorder> trail_;
   std::optional<TimelineRecorder> timeline_;
   Report report_;
@@ -451,7 +450,7 @@ std::optional<std::string> OnlyAlarmOf(const Plan& plan) {
 }
 
 Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options) {
-  CHECK(options.extras.vitals_every > 0);
+  CHECK(options.vitals_every > 0);
   return RunLoop(watched, plan, shape, options).Run();
 }
 

@@ -35,28 +35,15 @@
 #include "sim/observers/trail.h"
 #include "sim/plan.h"
 #include "sim/report.h"
+#include "sim/run_options.h"
 #include "sim/world.h"
 
 namespace sim {
 
-struct RunOptions {
-  std::uint64_t seed = 0;
-  bool record = false;
-  std::uint64_t record_from_event = 0;
-  std::atomic<bool>* stop = nullptr;
-  core::Mutation mutation{};
-  bool keep_going = false;
-  bool trail = false;                       // fill Report::trail and Report::sent
-  std::optional<core::Duration> measure{};  // fill Report::effort; the value is the protocol's longest timeout
-  bool causes = false;                      // fill Report::causes
-  std::optional<FreshChoices> fresh{};
-  RunExtras extras{};
-};
-
 namespace internal {
 // The recording of a run.
 struct Recorder {
-  const RunExtras& extras;
+  const RunOptions& options;
   std::vector<std::string> lines{};
   std::vector<Entry> entries{};  // those that the timeline has not taken yet
 
@@ -132,7 +119,7 @@ class Watcher {
 
   Panel& panel_;
   const RunOptions& options_;
-  internal::Recorder recorder_{options_.extras};
+  internal::Recorder recorder_{options_};
 };
 
 namespace internal {
@@ -209,8 +196,8 @@ class WatchedWorld final : public Watched {
                const RunOptions& options, ReviseConfig<typename N::Config> revise)
       : world_(plan, config, shape, options.seed, options.mutation), panel_(panel), watcher_(panel, options) {
     world_.AllowRevisions(revise);
-    if (options.measure) world_.Measure(*options.measure);
-    if (options.extras.has_measures && plan->regions.size() > 1) world_.CountBytesBetweenRegions();
+    if (options.measure) world_.Measure(plan->patience);
+    if (options.has_measures && plan->regions.size() > 1) world_.CountBytesBetweenRegions();
   }
 
   Engine& engine() override { return world_; }

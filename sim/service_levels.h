@@ -130,12 +130,12 @@ struct ServiceLevels {
   std::vector<ServiceLevel> services{};
   std::optional<WithoutLeader> without_leader{};  // only if a leader was elected
   WaitSums waits{};                               // of the spans until they were stored, or of the clients' requests
-  std::optional<Wait> told_wait{};                // the longest of those, or that of RunExtras::told_span
+  std::optional<Wait> told_wait{};                // the longest of those, or that of RunOptions::told_span
   std::optional<SpanDelays> delays{};             // only with applications
   std::optional<LateSpans> late_spans{};
   // Reads that missed a write which had been acknowledged before they began. Unset: requests are no reads and writes.
   std::optional<std::uint64_t> stale_reads{};
-  // Only with RunExtras::has_measures, since they need every record and packet serialised.
+  // Only with RunOptions::has_measures, since they need every record and packet serialised.
   std::optional<std::uint64_t> stored_bytes{};           // the journals of the cluster's nodes, at the end
   std::optional<std::uint64_t> bytes_between_regions{};  // of all packets, with their headers; unset without regions
   std::optional<QueryCounts> queries{};                  // only with readers
@@ -145,7 +145,7 @@ struct ServiceLevels {
   [[nodiscard]] const ServiceLevel* WorstOfLaterHops() const;
 };
 
-// Gets each span and attempt of a run, for a picture. RunExtras::service_observer names it.
+// Gets each span and attempt of a run, for a picture. RunOptions::service_observer names it.
 class ServiceObserver {
  public:
   struct Span {

@@ -11,11 +11,11 @@
 
 namespace tools {
 
-int RunCommand(const RunOptions& options);
+int RunCommand(const RunCommandOptions& options);
 // Like RunCommand, for an experiment that the caller has prepared.
-int RunExperiment(const RunOptions& options, Experiment experiment, SeedRange seeds);
+int RunExperiment(const RunCommandOptions& options, Experiment experiment, SeedRange seeds);
 // `run --margin`.
-int MarginCommand(const RunOptions& options);
+int MarginCommand(const RunCommandOptions& options);
 int ReplayCommand(const ReplayOptions& options);
 int ShrinkCommand(const ShrinkCommandOptions& options);
 int FuzzCommand(const FuzzOptions& options);

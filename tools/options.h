@@ -28,7 +28,7 @@ struct ExportOptions {
 // The default share of a scenario's runs that may be undecided, in parts per billion.
 inline constexpr std::uint32_t kUsualMaxUndecided = 20'000'000;
 
-struct RunOptions {
+struct RunCommandOptions {
   std::string scenario;
   std::optional<SeedRange> seeds;  // none: the scenario's own first seed
   std::uint32_t jobs = 1;
@@ -176,7 +176,7 @@ struct Done {
   int exit_code = 0;
 };
 
-using Invocation = std::variant<Done, RunOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions,
+using Invocation = std::variant<Done, RunCommandOptions, ReplayOptions, ShrinkCommandOptions, FuzzOptions, MergeOptions,
                                 ExplainOptions, CheckOptions, CompareOptions, ListOptions, DoctorOptions>;
 
 // Parses the arguments and runs the command. Returns the exit code.
@@ -188,7 +188,7 @@ Invocation ParseArguments(int argc, char** argv);
 
 // The command that repeats this run, with `seeds` such as "--seed 7". Further options belong there too, since a test's
 // command comes last.
-std::string CommandLine(const RunOptions& options, const std::string& seeds);
+std::string CommandLine(const RunCommandOptions& options, const std::string& seeds);
 
 // The command that repeats this campaign.
 std::string CommandLine(const FuzzOptions& options);

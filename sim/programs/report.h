@@ -93,7 +93,7 @@ struct ProgramsReport {
   std::vector<Stall> stalls{};  // only of a run with a trail
   TestNames tests{};
   bool ended_untested = false;  // it was cut short since a fault could test nothing
-  bool ended_early = false;     // by RunExtras::ends_early_from
+  bool ended_early = false;     // by RunOptions::ends_early_from
   // How often the nodes announced each listed fact that a correct run may lack.
   std::map<std::string, std::uint64_t> occasional_facts{};
 };

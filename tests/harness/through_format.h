@@ -238,7 +238,7 @@ inline std::optional<TwoVerdicts> RunThroughFormat(const tools::Experiment& expe
   FormatAdapter adapter(drawn->scenario.plan.nodes, drawn->protocol->name == "swim");
   tools::Observer<FormatAdapter, FormatAdapter::Heard> observer({&adapter});
   const absl::StatusOr<sim::Report> report =
-      tools::Run(*drawn, {.seed = seed, .extras = {.seeks_causes = false}, .span_observer = &observer});
+      tools::Run(*drawn, {.seed = seed, .seeks_causes = false, .span_observer = &observer});
   return report.ok() ? adapter.Compare(*report) : std::nullopt;
 }
 

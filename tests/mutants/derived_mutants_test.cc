@@ -255,8 +255,7 @@ tools::Experiment Load(const Family& family, const std::string& scenario) {
 
 sim::Report RunMutant(const tools::Experiment& experiment, std::uint64_t seed, const core::Mutation& mutation) {
   const auto& run = experiment.traffic ? experiment.protocol->collect : experiment.protocol->run;
-  return run({.plan = &experiment.scenario.plan, .seed = seed, .traffic = experiment.traffic, .mutation = mutation})
-      .value();
+  return run({&experiment.scenario.plan, experiment.traffic, {.seed = seed, .mutation = mutation}}).value();
 }
 
 // The result of a hunt. The runs take place in a child process, because a failed CHECK ends the process.

@@ -125,7 +125,7 @@ RC_GTEST_PROP(Judge, NeverSaysHoldsOfCollectorsThatNeverStore, ()) {
   tools::Protocol deaf = real;
   deaf.collect = [&real](tools::Job job) {
     const std::vector<std::string>& messages = real.of_collectors.messages;
-    job.mutation.ignore_message = static_cast<int>(std::ranges::find(messages, "Export") - messages.begin());
+    job.options.mutation.ignore_message = static_cast<int>(std::ranges::find(messages, "Export") - messages.begin());
     return real.collect(job);
   };
   experiment.protocol = &deaf;

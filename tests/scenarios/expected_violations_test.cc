@@ -31,7 +31,7 @@ void CheckCause(const std::string& name) {
   EXPECT_THAT(plan.summary, testing::HasSubstr(needs_no_fault ? kOtherCauses.at(name) : "")) << name;
   const tools::Experiment calm = tools::Prepare(tools::Load(name, {"faults="}).value(), "").value();
   for (const std::uint64_t seed : {calm.scenario.seed, calm.scenario.seed + 1}) {
-    const sim::Report report = tools::Run(calm, {.seed = seed, .extras = {.seeks_causes = false}}).value();
+    const sim::Report report = tools::Run(calm, {.seed = seed, .seeks_causes = false}).value();
     EXPECT_EQ(tools::Violates(report, plan.violates), needs_no_fault) << name << ", seed " << seed;
   }
 }

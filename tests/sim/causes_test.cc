@@ -66,7 +66,7 @@ Plan Stormy() {
 }
 
 Report RunPlan(std::uint64_t seed, bool causes, std::optional<FreshChoices> fresh = std::nullopt) {
-  return harness::Run<Node>(Stormy(), {}, {5, 5}, {.seed = seed, .causes = causes, .fresh = fresh});
+  return harness::Run<Node>(Stormy(), {}, {5, 5}, {.seed = seed, .fresh = fresh, .causes = causes});
 }
 
 TEST(Causes, AreRecordedForEveryEventWithoutChangingTheRun) {

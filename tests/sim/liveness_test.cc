@@ -133,9 +133,9 @@ Plan TwoNodes() {
 }
 
 template <Vice kVice>
-Report RunIdlers(const Plan& plan, const RunExtras& extras = {}) {
+Report RunIdlers(const Plan& plan, const RunOptions& options = {}) {
   invariants::Panel<Idler<kVice>> panel;
-  return Run<Idler<kVice>>(std::make_shared<Plan>(plan), {}, Shape{2, 2}, panel, {.extras = extras});
+  return Run<Idler<kVice>>(std::make_shared<Plan>(plan), {}, Shape{2, 2}, panel, options);
 }
 
 std::string Broken(const Report& report) { return report.violation ? report.violation->monitor : "nothing"; }

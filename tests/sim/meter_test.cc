@@ -121,7 +121,7 @@ TEST(Healed, IgnoresRemovedMembers) {
   EXPECT_EQ(meter.Measured(TrueTime{11s}).healed_everywhere_after, 1s) << "n2 was removed and receives no more entries";
 }
 
-Report Play(std::optional<core::Duration> measure) {
+Report Play(bool measure) {
   auto plan = std::make_shared<Plan>();
   plan->nodes = 5;
   plan->peer.latency = plan->client.latency = Latency::Uniform(1ms, 10ms);
@@ -131,14 +131,15 @@ Report Play(std::optional<core::Duration> measure) {
   plan->workload.timeout = 1s;
   plan->storm = 5s;
   plan->settle = 2s;
+  plan->patience = 300ms;
   raft::Config config;
   config.nodes = plan->nodes;
   return harness::Run<raft::Node>(*plan, config, {5, 5}, {.seed = 1, .record = true, .measure = measure});
 }
 
 TEST(Measuring, ChangesNothing) {
-  const Report plain = Play(std::nullopt);
-  const Report measured = Play(300ms);
+  const Report plain = Play(false);
+  const Report measured = Play(true);
   EXPECT_FALSE(plain.effort);
   EXPECT_EQ(plain.digest, measured.digest);
   EXPECT_EQ(plain.simulated, 7s);
@@ -147,7 +148,7 @@ TEST(Measuring, ChangesNothing) {
 }
 
 TEST(Measuring, CountsOnlyMessagesBetweenNodes) {
-  const Report measured = Play(300ms);
+  const Report measured = Play(true);
   EXPECT_GT(measured.effort->commits, 10u);
   EXPECT_LT(measured.effort->messages, measured.messages.sent) << "clients send too";
   EXPECT_GT(measured.effort->messages, 2 * measured.effort->commits);

@@ -42,8 +42,8 @@ Plan Stormy() {
 }
 
 Report Recorded(const Plan& plan, std::uint64_t fields_from_event = 0) {
-  return harness::Run<raft::Node>(
-      plan, {}, {5, 5}, {.seed = 3, .record = true, .extras = {.timeline = TimelineOptions{fields_from_event}}});
+  return harness::Run<raft::Node>(plan, {}, {5, 5},
+                                  {.seed = 3, .record = true, .timeline = TimelineOptions{fields_from_event}});
 }
 
 std::string StateAt(const Timeline& timeline, Timeline::Endpoint node, std::uint64_t event) {

@@ -29,20 +29,6 @@
 
 namespace tools::internal {
 
-sim::RunOptions OptionsOf(const Job& job) {
-  return {.seed = job.seed,
-          .record = job.record,
-          .record_from_event = job.record_from_event,
-          .stop = job.stop,
-          .mutation = job.mutation,
-          .keep_going = job.keep_going,
-          .trail = job.trail,
-          .measure = job.measure,
-          .causes = job.causes,
-          .fresh = job.fresh,
-          .extras = job.extras};
-}
-
 sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic) {
   const collector::ExporterConfig& exporter = traffic.exporter;
   const collector::GeneratedConfig& generated = traffic.generated;
@@ -183,21 +169,21 @@ sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun
   const std::string_view workload = WorkloadOf(world.facts);
   WorkloadRecorder recorder(workload);
   WorkloadObserver recording({&recorder});
-  const bool records = job.history != nullptr && !workload.empty();
+  const bool records = job.options.history != nullptr && !workload.empty();
   if (records) run.observers.push_back(&recording);
   DetectionTally detection(*run.plan);
   Observer<DetectionTally, DetectionTally::Facts> detecting({&detection});
-  const bool detects = job.extras.has_measures && DeclaresDeaths(world);
+  const bool detects = job.options.has_measures && DeclaresDeaths(world);
   if (detects) run.observers.push_back(&detecting);
   StaleTally stale;
   Observer<StaleTally, StaleTally::Facts> reading({&stale});
   if (world.describes_requests) run.observers.push_back(&reading);
-  if (job.span_observer != nullptr) run.observers.push_back(job.span_observer);
+  if (job.options.span_observer != nullptr) run.observers.push_back(job.options.span_observer);
   sim::Report report = world.play(run);
   run.observers.clear();
   if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});
   if (report.levels) report.levels->stale_reads = stale.stale_reads();
-  if (records) *job.history = {recorder.Take(), {}};
+  if (records) *job.options.history = {recorder.Take(), {}};
   if (detects) report.measures = std::make_shared<sim::Measures>(detection.Counts(report.windows));
   return report;
 }
@@ -238,22 +224,19 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
     for (const invariants::FactTag fact : core::internal::kTagsOf<BoundsOfCallers>) unstated.push_back(fact);
   }
   Exclude({.unstated = unstated, .has_model = world.takes_calls}, *plan);
-  ClientsRun run{{plan,
-                  {plan->nodes, plan->nodes},
-                  OptionsOf(job),
-                  SilentFacts(plan->exclusions),
-                  core::internal::kTagsOf<Bounds>}};
+  ClientsRun run{
+      {plan, {plan->nodes, plan->nodes}, job.options, SilentFacts(plan->exclusions), core::internal::kTagsOf<Bounds>}};
   std::optional<WorkloadDriver> driver;
   if (world.takes_calls)
     run.driver = &driver.emplace(*plan, WorkloadDriver::Options{.time_for_reads = MakeTimeForFinalReads(*plan)});
   std::optional<HistoryRecorder> recorder;
-  if (world.describes_requests && job.history != nullptr && WorkloadOf(world.facts).empty())
+  if (world.describes_requests && job.options.history != nullptr && WorkloadOf(world.facts).empty())
     run.recorder = &recorder.emplace(world.tells_stores);
   absl::StatusOr<sim::Report> report = PlayJudged(job, world, run);
   if (!report.ok()) return report;
   DropIdleBackstops(*plan, *report);
-  if (recorder) *job.history = recorder->Take();
-  if (driver) driver->Finish(*report, job.history);
+  if (recorder) *job.options.history = recorder->Take();
+  if (driver) driver->Finish(*report, job.options.history);
   return report;
 }
 
@@ -309,14 +292,14 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   sim::SpanCounts spans;
   plan->exports.applications = assignment->applications();
   Exclude({.traffic = job.traffic.get(), .unstated = cluster.silent}, *plan);
-  CollectorsRun run{{plan, shape, OptionsOf(job), SilentFacts(plan->exclusions), core::internal::kTagsOf<Bounds>},
+  CollectorsRun run{{plan, shape, job.options, SilentFacts(plan->exclusions), core::internal::kTagsOf<Bounds>},
                     job.traffic,
                     assignment,
                     &spans};
   run.reading = ReadingOf(*plan, *job.traffic, *assignment);
-  const std::unique_ptr<TraceAudit> audit = AuditOf(*plan, job.seed, run.reading.get());
+  const std::unique_ptr<TraceAudit> audit = AuditOf(*plan, job.options.seed, run.reading.get());
   run.audit = audit.get();
-  if (audit) run.options.extras.asks_for_time = [&audit] { return audit->AsksForTime(); };
+  if (audit) run.options.asks_for_time = [&audit] { return audit->AsksForTime(); };
   std::optional<sim::SpanCounts> spans_after_loss;
   run.spans_after_loss = &spans_after_loss;
   std::optional<TierTally> tiers;
@@ -325,24 +308,24 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
     run.tier_counts = &tier_counts;
     run.tiers = &tiers.emplace(*topology);
   }
-  if (!job.extras.has_invariants) {
+  if (!job.options.has_invariants) {
     run.silent = FactOfEachInvariant();
     plan->exclusions = plan->provisional = {};
   }
   TransactionTally transactions;
   TallyObserver counting({&transactions});
   run.transactions = &counting;
-  run.observer = job.span_observer;
+  run.observer = job.options.span_observer;
   std::optional<witness::Witness> witness;
-  if (job.extras.has_witness) {
+  if (job.options.has_witness) {
     run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
     run.supplied = core::internal::kTagsOf<core::JoinVariants<witness::Supplied, Bounds>>;
   }
   const SpanTimer::Backend backend = TimedBackendOf(*job.traffic, *plan);
-  SpanWaits waits(*plan, backend.destination, job.extras.told_span);
-  SpanTimer timer(*plan, backend, job.extras.service_observer, &waits);
+  SpanWaits waits(*plan, backend.destination, job.options.told_span);
+  SpanTimer timer(*plan, backend, job.options.service_observer, &waits);
   run.timer = &timer;
-  run.options.extras.export_observer = run.waits = &waits;
+  run.options.export_observer = run.waits = &waits;
   sim::ServiceLevels timed;
   run.timed = &timed;
   sim::Report report = world.play(run);
@@ -367,7 +350,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
       return std::ranges::count(core::kTypeNames<facts::OfTiers>, fact.first) > 0;
     });
   }
-  if (job.extras.has_invariants) JudgeLimitsOnSpans(*plan, report);
+  if (job.options.has_invariants) JudgeLimitsOnSpans(*plan, report);
   return report;
 }
 

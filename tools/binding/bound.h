@@ -50,7 +50,6 @@ struct Configuration {
   Cluster (*cluster)(const sim::Plan&);
 };
 
-sim::RunOptions OptionsOf(const Job& job);
 sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic);
 
 // A run that is ready to start.

@@ -2,7 +2,6 @@
 // protocols/, so adding a protocol means adding only its header. The cost is one indirect call per run.
 #pragma once
 
-#include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -14,40 +13,24 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/collector/traffic.h"
-#include "protocols/core/host.h"
 #include "protocols/core/needs.h"
 #include "protocols/core/order.h"
 #include "protocols/core/probes.h"
 #include "scenarios/swarm/draws.h"
 #include "sim/plan.h"
 #include "sim/report.h"
+#include "sim/run_options.h"
 #include "tools/binding/seam.h"
 #include "tools/histories/history_recorder.h"
-
-namespace invariants {
-class Monitor;
-}
 
 namespace tools {
 
 // One run to make. `traffic` is shared between the runs of a campaign.
 struct Job {
   const sim::Plan* plan = nullptr;
-  std::uint64_t seed = 0;
-  std::shared_ptr<const collector::Traffic> traffic;  // null: the scenario carries no traces
-  bool record = false;                                // fill Report::recording
-  std::uint64_t record_from_event = 0;                // keep lines from this event on
-  std::atomic<bool>* stop = nullptr;                  // set: end the run early, inconclusive
-  core::Mutation mutation{};                          // a bug planted by the host; none by default
-  bool keep_going = false;                   // continue after the first violation, so that every monitor gets a verdict
-  bool trail = false;                        // fill Report::trail
-  std::optional<core::Duration> measure{};   // fill Report::effort; the value is the protocol's recovery timeout
-  bool causes = false;                       // fill Report::causes
-  std::optional<sim::FreshChoices> fresh{};  // re-randomise all choices after an event
-  RecordedHistory* history = nullptr;        // fill it; needs clients and a protocol with `histories`
-  sim::RunExtras extras{};
-  std::vector<sim::Caveat> caveats{};            // added to those of the plan
-  invariants::Monitor* span_observer = nullptr;  // also receives the facts, with or without `traffic`
+  std::shared_ptr<const collector::Traffic> traffic{};  // null: the scenario carries no traces
+  sim::RunOptions options{};
+  std::vector<sim::Caveat> caveats{};  // added to those of the plan
 };
 
 struct Parameter {

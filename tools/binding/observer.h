@@ -1,4 +1,4 @@
-// Observer: a monitor that checks nothing, and passes the facts of a run on. See RunRequest::span_observer.
+// Observer: a monitor that checks nothing, and passes the facts of a run on. See sim::RunOptions::span_observer.
 #pragma once
 
 #include <variant>

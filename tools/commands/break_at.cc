@@ -26,9 +26,8 @@ namespace {
 void TellDebugging(const std::string& line) { std::fprintf(stderr, "%s\n", scenarios::Printable(line).c_str()); }
 
 absl::StatusOr<sim::Report> RunTo(const Experiment& experiment, std::uint64_t seed, sim::Breakpoint& breakpoint) {
-  return Run(
-      experiment,
-      {.seed = seed, .record = true, .record_from_event = breakpoint.event, .extras = {.breakpoint = &breakpoint}});
+  return Run(experiment,
+             {.seed = seed, .record = true, .record_from_event = breakpoint.event, .breakpoint = &breakpoint});
 }
 
 // gdb would take this machine's libraries. Returns the options with which it looks them up by name in the folder.
@@ -92,8 +91,7 @@ absl::StatusOr<AfterBreak> WriteCores(const Experiment& experiment, const scenar
     if (core::ThisThreadsCheckContext().event < event) return;
     for (const sim::programs::CoreFile& core : machine.CoreFiles()) cores.running.push_back(cores.Write(node, core));
   };
-  const absl::StatusOr<sim::Report> report =
-      Run(experiment, {.seed = seed.seed, .trail = true, .extras = {.capture = &capture}});
+  const absl::StatusOr<sim::Report> report = Run(experiment, {.seed = seed.seed, .trail = true, .capture = &capture});
   if (!report.ok() || !cores.written.ok()) return report.ok() ? cores.written : report.status();
   if (report->events < event)
     return absl::InvalidArgumentError(

@@ -355,8 +355,8 @@ absl::StatusOr<Play> CompareSession::PlayOne(const Contestant& contestant, std::
                                                                 .stop = &StopRequested(),
                                                                 .keep_going = true,
                                                                 .measure = true,
-                                                                .history = has_history ? &recorded : nullptr,
-                                                                .extras = {.has_measures = true}});
+                                                                .has_measures = true,
+                                                                .history = has_history ? &recorded : nullptr});
   if (!report.ok()) return report.status();
   if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
   if (of_registers) {
@@ -395,8 +395,7 @@ absl::Status CompareSession::Repeat(const Contestant& contestant, const std::vec
   if (!experiment.ok()) return experiment.status();
   experiment->scenario.plan.windows = tape;
   const absl::StatusOr<sim::Report> report = tools::Run(
-      *experiment,
-      {.seed = play.report.seed, .stop = &StopRequested(), .keep_going = true, .extras = {.seeks_causes = false}});
+      *experiment, {.seed = play.report.seed, .stop = &StopRequested(), .keep_going = true, .seeks_causes = false});
   if (!report.ok()) return report.status();
   if (StopRequested() && !report->cut_short.empty()) return absl::CancelledError();
   play.repeated = report->digest;

@@ -27,7 +27,7 @@ class Exports {
 
   // Call it before any run. It checks the paths and creates the folders.
   absl::Status Prepare(const sim::Plan& plan);
-  // For the RunExtras of one run, which then writes the files. Null: nothing is exported.
+  // For the RunOptions of one run, which then writes the files. Null: nothing is exported.
   [[nodiscard]] const sim::programs::Capture* capture() const;
   [[nodiscard]] bool done() const { return events_.has_value(); }
   // Call it after that run. It prints what the files lack, and returns the first error of writing them.

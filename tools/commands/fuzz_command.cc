@@ -505,7 +505,7 @@ int FuzzSession::Run() {
 
 std::string FuzzSession::CommandOfRun(std::uint64_t run, std::uint64_t seed) const {
   const FuzzTarget& target = plan_.TargetOf(run);
-  RunOptions one;
+  RunCommandOptions one;
   one.scenario = target.typed_scenario;
   one.protocol = target.typed_protocol;
   one.sets = options_.sets;

@@ -35,14 +35,14 @@ namespace {
 absl::Status RefusedMargin(const std::string& why) { return absl::InvalidArgumentError("--margin: " + why); }
 
 // The options with this value applied as by --set. `storm`: nothing keeps the scenario's own.
-RunOptions OptionsAt(RunOptions options, const MarginRange& range, std::uint64_t value,
-                     std::optional<core::Duration> storm = {}) {
+RunCommandOptions OptionsAt(RunCommandOptions options, const MarginRange& range, std::uint64_t value,
+                            std::optional<core::Duration> storm = {}) {
   if (storm) options.sets.push_back("run.duration=" + core::FormatDuration(*storm));
   options.sets.push_back(range.path + "=" + range.Text(value));
   return options;
 }
 
-absl::StatusOr<Experiment> PrepareAt(const RunOptions& there) {
+absl::StatusOr<Experiment> PrepareAt(const RunCommandOptions& there) {
   return PrepareOn(there.protocol, there.scenario, there.sets, there.traces);
 }
 
@@ -79,7 +79,7 @@ bool BreaksAnother(const ValueRuns& runs, const ValueRuns& before) {
 class MarginSession {
  public:
   // `plan` has the scenario's own storm.
-  MarginSession(const RunOptions& options, MarginReport report, sim::Plan plan)
+  MarginSession(const RunCommandOptions& options, MarginReport report, sim::Plan plan)
       : options_(options),
         plan_(std::move(plan)),
         fault_(VariedFault::At(report.range.path)),
@@ -97,7 +97,7 @@ class MarginSession {
   absl::Status Try(std::uint64_t value);
   absl::StatusOr<ValueRuns> RunAt(std::uint64_t value, std::optional<core::Duration> storm);
   [[nodiscard]] std::optional<core::Duration> StormFor(std::uint64_t value, core::Duration delay = {}) const;
-  [[nodiscard]] RunOptions AsTried(std::uint64_t value) const {
+  [[nodiscard]] RunCommandOptions AsTried(std::uint64_t value) const {
     return OptionsAt(options_, report_.range, value, tried_.at(value).storm);
   }
   void NoteWhatRan();
@@ -110,7 +110,7 @@ class MarginSession {
   std::string CommandFor(std::uint64_t first_seed, std::uint64_t last_seed) const;
   int ExitCode() const;
 
-  const RunOptions& options_;
+  const RunCommandOptions& options_;
   const sim::Plan plan_;
   const std::optional<VariedFault> fault_;
   std::map<std::uint64_t, ValueRuns> tried_;
@@ -210,10 +210,9 @@ absl::StatusOr<ValueRuns> MarginSession::RunAt(std::uint64_t value, std::optiona
     core::Absorb(all.digests, report.digest);
     ShowProgress(value, ++all.runs);
   };
-  const CampaignOutcome outcome =
-      RunSeeds(*experiment,
-               {.seeds = report_.seeds, .jobs = options_.jobs, .keep_going = true, .extras = {.has_measures = true}},
-               hear, [&] { ShowProgress(value, all.runs); });
+  const CampaignOutcome outcome = RunSeeds(
+      *experiment, {.seeds = report_.seeds, .jobs = options_.jobs, .run = {.keep_going = true, .has_measures = true}},
+      hear, [&] { ShowProgress(value, all.runs); });
   if (!outcome.status.ok()) return outcome.status;
   if (outcome.stopped) return absl::CancelledError();
   return all;
@@ -323,7 +322,7 @@ int MarginSession::ExitCode() const {
 
 // Validates both ends, and returns the experiment at the lower one. A fault's `at` may lie beyond the scenario's own
 // storm, so 0s stands in for it.
-absl::StatusOr<Experiment> PrepareEnds(const RunOptions& options, const MarginRange& range) {
+absl::StatusOr<Experiment> PrepareEnds(const RunCommandOptions& options, const MarginRange& range) {
   const std::optional<VariedFault> fault = VariedFault::At(range.path);
   if (fault && fault->field == "at" && range.high <= static_cast<std::uint64_t>(kLongestStorm.count()))
     return PrepareAt(OptionsAt(options, range, 0));
@@ -337,7 +336,7 @@ absl::StatusOr<Experiment> PrepareEnds(const RunOptions& options, const MarginRa
 
 }  // namespace
 
-int MarginCommand(const RunOptions& options) {
+int MarginCommand(const RunCommandOptions& options) {
   absl::StatusOr<MarginRange> range = ParseMarginRange(options.margin);
   if (!range.ok()) return PrintErrors(RefusedMargin(scenarios::Printable(std::string(range.status().message()))));
   range->downward = options.downward;

@@ -273,7 +273,7 @@ BuildChanges ChangesSince(const Baseline& baseline, const std::string& campaign,
   BuildChanges best = ChangesBetween(earlier, counters);
   for (std::vector<CounterChange>* list : {&best.changes, &best.activity}) {
     for (CounterChange& change : *list) {
-      RunOptions run;
+      RunCommandOptions run;
       run.scenario = change.target.scenario;
       run.protocol = change.target.protocol;
       run.sets = change.target.sets;

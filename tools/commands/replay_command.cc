@@ -199,7 +199,7 @@ void ReplaySession::ReplayOne(const std::string& file) {
     if (ended_at_break_) return;
   }
   absl::StatusOr<sim::Report> report =
-      tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested(), .extras = {.capture = exports.capture()}});
+      tools::Run(*experiment, {.seed = seed->seed, .stop = &StopRequested(), .capture = exports.capture()});
   progress_.Clear();
   if (const absl::Status written = exports.Finish(); !written.ok()) Worsen(PrintErrors(written));
   if (StopRequested()) return;

@@ -62,7 +62,7 @@ constexpr std::size_t kTailLines = 25, kBriefTailLines = 6;
 constexpr std::uint64_t kBriefSeedLines = 5;
 
 // The output options to repeat in the command that resumes a run.
-std::string OutputWords(const RunOptions& options) {
+std::string OutputWords(const RunCommandOptions& options) {
   std::string words;
   if (!options.save.empty()) words += " --save " + ShellQuoted(options.save);
   if (!options.recording.empty()) words += " --recording " + ShellQuoted(options.recording);
@@ -72,7 +72,7 @@ std::string OutputWords(const RunOptions& options) {
          (options.output.json ? " --format json" : "");
 }
 
-std::vector<OutputFile> OutputsOfRun(const RunOptions& options) {
+std::vector<OutputFile> OutputsOfRun(const RunCommandOptions& options) {
   return {{"--save", options.save},
           {"--recording", options.recording},
           {"--history", options.history},
@@ -116,7 +116,7 @@ core::Duration SettleAskedFor(const sim::Report& report) {
 
 class RunSession {
  public:
-  RunSession(const RunOptions& options, Experiment experiment, SeedRange seeds)
+  RunSession(const RunCommandOptions& options, Experiment experiment, SeedRange seeds)
       : options_(options),
         experiment_(std::move(experiment)),
         plan_(experiment_.scenario.plan),
@@ -143,7 +143,7 @@ class RunSession {
   void Export(std::uint64_t seed, const sim::Report* earlier);
   void WriteJUnit();
   void WriteOne(const std::string& path, const std::string& text);
-  std::optional<sim::Report> Again(RunRequest how);
+  std::optional<sim::Report> Again(sim::RunOptions how);
   void Recheck();
   void Doubt(const sim::Report& first, const sim::Report& second);
   std::string Hint() const;
@@ -157,7 +157,7 @@ class RunSession {
   bool fits_screen() const { return brief() && ScreenWidth() > 0; }
   void Worsen(int code) { exit_code_ = Worse(exit_code_, code); }
 
-  const RunOptions& options_;
+  const RunCommandOptions& options_;
   const Experiment experiment_;
   const sim::Plan& plan_;
   const SeedRange seeds_;
@@ -180,12 +180,13 @@ int RunSession::Run() {
   CatchInterrupts();
   const std::vector<OutputFile> outputs = OutputsOfRun(options_);
   if (std::ranges::any_of(outputs, [](const OutputFile& output) { return !output.path.empty(); })) OutliveClosedPipe();
-  const sim::RunExtras extras{.reached = &reached_,
-                              .capture = many() ? nullptr : exports_.capture(),
-                              .has_measures = !brief() || NeedsMeasures(experiment_)};
+  const sim::RunOptions each{.has_measures = !brief() || NeedsMeasures(experiment_),
+                             .hashes_draw = !many() || !text(),
+                             .reached = &reached_,
+                             .capture = many() ? nullptr : exports_.capture()};
   const CampaignOutcome outcome = RunSeeds(
-      experiment_, {.seeds = seeds_, .jobs = options_.jobs, .extras = extras, .hashes_draws = !many() || !text()},
-      [this](const sim::Report& report) { Hear(report); }, [this] { ShowProgress(); });
+      experiment_, {seeds_, options_.jobs, each}, [this](const sim::Report& report) { Hear(report); },
+      [this] { ShowProgress(); });
   progress_.Clear();
   if (!outcome.status.ok()) {
     Worsen(PrintErrors(outcome.status));
@@ -276,9 +277,8 @@ void RunSession::ShowStory() {
   Print(ViolationText(plan_, *kept_, {}, style_));
   if ((brief() && many()) || kept_->events > kMostEvents) return;
   RecordedHistory recorded;
-  const std::optional<sim::Report> again = Again({.record = true,
-                                                  .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                                  .extras = {.timeline = story::kWithoutFields}});
+  const std::optional<sim::Report> again = Again(
+      {.record = true, .timeline = story::kWithoutFields, .history = HasHistory(experiment_) ? &recorded : nullptr});
   if (!again) return;
   const story::Story story = ways().tell(*again, recorded.history, SeenByClients(kept_->violation->monitor, recorded));
   const std::size_t most = fits_screen() ? kBriefLines : story.most_explained;
@@ -307,10 +307,11 @@ void RunSession::ShowViolation() {
   constexpr std::uint64_t kMostEventsOfStory = 300'000;
   const std::uint64_t violated_at = kept_->violation->event;
   RecordedHistory recorded;
-  const std::optional<sim::Report> again = Again({.record = true,
+  const std::optional<sim::Report> again = Again({.seeks_causes = false,
+                                                  .record = true,
                                                   .record_from_event = violated_at - std::min(violated_at, kTailEvents),
-                                                  .history = HasHistory(experiment_) ? &recorded : nullptr,
-                                                  .extras = {.seeks_causes = false, .fact_words = &PhraseFact}});
+                                                  .fact_words = &PhraseFact,
+                                                  .history = HasHistory(experiment_) ? &recorded : nullptr});
   std::vector<std::string> tail;
   if (again) tail = again->recording;
   while (!tail.empty() && plan_.keep_going && std::stoull(tail.back()) > violated_at) tail.pop_back();
@@ -339,7 +340,7 @@ std::string RunSession::WholeOutage() const {
 }
 
 // Repeats the kept run with more recording.
-std::optional<sim::Report> RunSession::Again(RunRequest how) {
+std::optional<sim::Report> RunSession::Again(sim::RunOptions how) {
   how.seed = kept_->seed;
   absl::StatusOr<sim::Report> again = tools::Run(experiment_, how);
   if (!again.ok()) {
@@ -399,7 +400,7 @@ void RunSession::WriteFiles() {
 // A single seed was captured as it ran. One of many runs again. Without `earlier`, its error has been printed.
 void RunSession::Export(std::uint64_t seed, const sim::Report* earlier) {
   if (many() && exports_.capture() != nullptr) {
-    const auto again = tools::Run(experiment_, {.seed = seed, .extras = {.capture = exports_.capture()}});
+    const auto again = tools::Run(experiment_, {.seed = seed, .capture = exports_.capture()});
     if (earlier != nullptr && !again.ok()) Worsen(PrintErrors(again.status()));
     if (earlier != nullptr && again.ok() && again->digest != earlier->digest) Doubt(*earlier, *again);
     repeated_ = true;
@@ -511,7 +512,7 @@ int RunSession::Interrupted(std::uint64_t finished) {
 
 }  // namespace
 
-int RunCommand(const RunOptions& options) {
+int RunCommand(const RunCommandOptions& options) {
   if (!options.margin.empty()) return MarginCommand(options);
   absl::StatusOr<Experiment> experiment = PrepareOn(options.protocol, options.scenario, options.sets, options.traces);
   const absl::Status outputs =
@@ -533,14 +534,14 @@ int RunCommand(const RunOptions& options) {
   return RunExperiment(options, *std::move(experiment), seeds);
 }
 
-int RunExperiment(const RunOptions& options, Experiment experiment, SeedRange seeds) {
+int RunExperiment(const RunCommandOptions& options, Experiment experiment, SeedRange seeds) {
   return RunSession(options, std::move(experiment), seeds).Run();
 }
 
 namespace {
 
 void DescribeRun(Command& command) {
-  RunOptions& options = command.Runs(&RunCommand);
+  RunCommandOptions& options = command.Runs(&RunCommand);
   command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`");
   command.TakesTest([&options](const std::string& name) { return std::exchange(options.scenario, name).empty(); });
   command.Add("--protocol NAME", options.protocol, "run it on this protocol; without SCENARIO, run the swarm");
@@ -598,7 +599,7 @@ REGISTER_COMMAND(10, "run", "Run a scenario and check every invariant on every s
 
 }  // namespace
 
-std::string CommandLine(const RunOptions& options, const std::string& seeds) {
+std::string CommandLine(const RunCommandOptions& options, const std::string& seeds) {
   const bool is_test = scenarios::IsTestCommand(options.scenario);
   std::string line = is_test ? ProgramName() + " run" : Suggest("run") + " " + ShellQuoted(options.scenario);
   if (!options.protocol.empty()) line += " --protocol " + ShellQuoted(options.protocol);

@@ -182,7 +182,7 @@ int SweepCommand(const SweepOptions& options) {
       show();
     };
     const CampaignOutcome outcome =
-        RunSeeds(point.experiment, {seeds, options.jobs, true, {.has_measures = true}}, hear, show);
+        RunSeeds(point.experiment, {seeds, options.jobs, {.keep_going = true, .has_measures = true}}, hear, show);
     progress.Clear();
     if (!outcome.status.ok()) return PrintErrors(outcome.status);
     if (outcome.stopped) break;

@@ -45,9 +45,8 @@ absl::StatusOr<RecordedHistory> SettledHistory(const Experiment& experiment, con
   longer.scenario.plan.settle = NextSettle(experiment, report);
   for (int repeat = 0; repeat < kMostRepeats; ++repeat) {
     RecordedHistory later;
-    const absl::StatusOr<sim::Report> again = Run(
-        longer,
-        {.seed = report.seed, .stop = stop, .keep_going = true, .history = &later, .extras = {.seeks_causes = false}});
+    const absl::StatusOr<sim::Report> again =
+        Run(longer, {.seed = report.seed, .stop = stop, .keep_going = true, .seeks_causes = false, .history = &later});
     if (!again.ok()) return again.status();
     if (stop != nullptr && *stop) return absl::CancelledError();
     if (!again->cut_short.empty()) break;

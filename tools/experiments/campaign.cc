@@ -7,11 +7,10 @@ namespace tools {
 CampaignOutcome RunSeeds(const Experiment& experiment, const CampaignOptions& options,
                          const std::function<void(const sim::Report&)>& each, const std::function<void()>& idle) {
   const auto work = [&](std::uint64_t seed) -> absl::StatusOr<sim::Report> {
-    auto report = Run(experiment, {.seed = seed,
-                                   .stop = &StopRequested(),
-                                   .keep_going = options.keep_going,
-                                   .extras = options.extras,
-                                   .hashes_draw = options.hashes_draws});
+    sim::RunOptions one = options.run;
+    one.seed = seed;
+    one.stop = &StopRequested();
+    auto report = Run(experiment, one);
     if (StopRequested() && report.ok() && !report->cut_short.empty()) return absl::CancelledError();
     return report;
   };

@@ -15,9 +15,7 @@ namespace tools {
 struct CampaignOptions {
   SeedRange seeds;
   std::uint32_t jobs = 1;
-  bool keep_going = false;  // each run continues after its first violation
-  sim::RunExtras extras{};
-  bool hashes_draws = true;  // see RunRequest
+  sim::RunOptions run{};  // of each run, but for `seed` and `stop`
 };
 
 // `each` gets every report, in the calling thread; `idle` is called about ten

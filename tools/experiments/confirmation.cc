@@ -60,29 +60,30 @@ std::string LogDifference(const sim::programs::ProgramsReport& first, const sim:
 absl::StatusOr<sim::Report> RunConfirmed(const decltype(Protocol::run)& run, Job job) {
   static ConfirmedDigests confirmed;
   absl::StatusOr<sim::Report> first = run(job);
-  if (!first.ok() || !first->violation || !job.extras.confirms || confirmed.Has(first->digest)) return first;
+  if (!first.ok() || !first->violation || !job.options.confirms || confirmed.Has(first->digest)) return first;
   const sim::programs::UnderPtrace reference;
-  job.record = job.causes = false;
-  job.history = nullptr;
-  job.span_observer = nullptr;
-  job.extras.timeline.reset();
-  job.extras.capture = nullptr;
-  job.extras.service_observer = nullptr;
-  job.trail = true;
+  job.options.record = job.options.causes = false;
+  job.options.history = nullptr;
+  job.options.span_observer = nullptr;
+  job.options.timeline.reset();
+  job.options.capture = nullptr;
+  job.options.service_observer = nullptr;
+  job.options.trail = true;
   absl::StatusOr<sim::Report> second = run(job);
   if (!second.ok()) return second;
   if (second->digest == first->digest && second->violation) {
     confirmed.Add(first->digest);
     return first;
   }
-  if (job.stop != nullptr && *job.stop) return absl::CancelledError("interrupted before a violation was confirmed");
+  if (job.options.stop != nullptr && *job.options.stop)
+    return absl::CancelledError("interrupted before a violation was confirmed");
   // Only two runs with trails locate the exact event.
   const absl::StatusOr<sim::Report> third = run(job);
   const sim::Report& other =
       third.ok() && third->cut_short.empty() && third->digest != second->digest ? *third : *first;
   return NotDeterministicError(
-      absl::StrCat("seed ", job.seed, " of ", job.plan->name, " gave digest ", core::ToHex(first->digest), ", then ",
-                   core::ToHex(second->digest), "\n  ",
+      absl::StrCat("seed ", job.options.seed, " of ", job.plan->name, " gave digest ", core::ToHex(first->digest),
+                   ", then ", core::ToHex(second->digest), "\n  ",
                    FirstDifference(scenarios::ExpectedOf(other), scenarios::ExpectedOf(*second)),
                    WhyProgramsDiffer(other, *second)));
 }

@@ -323,25 +323,9 @@ bool HasHistory(const Experiment& experiment) {
 namespace {
 
 // Makes one run of a scenario without a swarm.
-absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const RunRequest& request) {
-  sim::RunExtras extras = request.extras;
-  extras.is_pending = std::bind_front(IsPending, std::cref(experiment.scenario.plan));
-  const Job job{.plan = &experiment.scenario.plan,
-                .seed = request.seed,
-                .traffic = experiment.traffic,
-                .record = request.record,
-                .record_from_event = request.record_from_event,
-                .stop = request.stop,
-                .keep_going = request.keep_going,
-                .trail = request.trail,
-                .measure = request.measure ? std::optional(experiment.protocol->patience(experiment.scenario.plan))
-                                           : std::nullopt,
-                .causes = request.causes,
-                .fresh = request.fresh,
-                .history = request.history,
-                .extras = std::move(extras),
-                .caveats = CaveatsOf(experiment),
-                .span_observer = request.span_observer};
+absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const sim::RunOptions& request) {
+  Job job{&experiment.scenario.plan, experiment.traffic, request, CaveatsOf(experiment)};
+  job.options.is_pending = std::bind_front(IsPending, std::cref(experiment.scenario.plan));
   core::ThisThreadsCheckContext() = {request.seed, 0};
   const auto& entry = experiment.traffic ? experiment.protocol->collect : experiment.protocol->run;
   if (!entry) {
@@ -359,9 +343,9 @@ absl::StatusOr<sim::Report> RunOnce(const Experiment& experiment, const RunReque
 
 // Gives the report its verdict and its names. With `seeks_causes`, a failure costs further runs: control runs for its
 // hints, and one that finds the name of its span or of a missed write.
-void Diagnose(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+void Diagnose(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report) {
   NameOverwrite(experiment, request, report);
-  if (request.extras.seeks_causes && !request.fresh) AddHints(experiment, request, report);
+  if (request.seeks_causes && !request.fresh) AddHints(experiment, request, report);
   AllowForImpatientClients(experiment, report);
   Judge(experiment.scenario.plan, report);
   AddNames(experiment, request, report);
@@ -369,7 +353,7 @@ void Diagnose(const Experiment& experiment, const RunRequest& request, sim::Repo
 
 }  // namespace
 
-absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request) {
+absl::StatusOr<sim::Report> Run(const Experiment& experiment, const sim::RunOptions& request) {
   if (absl::Status installed = scenarios::CheckInstalled(experiment.scenario); !installed.ok()) return installed;
   if (experiment.scenario.proto.has_swarm()) {
     const absl::StatusOr<Experiment> drawn = ForSeed(experiment, request.seed);

@@ -44,27 +44,11 @@ absl::StatusOr<Experiment> ForSeed(const Experiment& experiment, std::uint64_t s
 // Like ForSeed, but the swarm ignores the protocol's timeouts, facts and messages. So all protocols get the same storm.
 absl::StatusOr<Experiment> ForComparedSeed(const Experiment& experiment, std::uint64_t seed);
 
-struct RunRequest {
-  std::uint64_t seed = 0;
-  bool record = false;
-  std::uint64_t record_from_event = 0;
-  std::atomic<bool>* stop = nullptr;
-  bool keep_going = false;  // continue after the first violation
-  bool trail = false;
-  bool measure = false;  // fill Report::effort
-  bool causes = false;   // fill Report::causes
-  std::optional<sim::FreshChoices> fresh{};
-  RecordedHistory* history = nullptr;  // fill it; requires HasHistory
-  sim::RunExtras extras{};
-  invariants::Monitor* span_observer = nullptr;  // also receives the facts, with or without traces
-  bool hashes_draw = true;  // fill Report::configuration, for which a swarm's drawn scenario is printed
-};
-
 // Whether the experiment has clients that record their requests and replies.
 bool HasHistory(const Experiment& experiment);
 
 // Runs the experiment and sets the report's verdict. An exception from the engine becomes a kInternal error.
-absl::StatusOr<sim::Report> Run(const Experiment& experiment, const RunRequest& request);
+absl::StatusOr<sim::Report> Run(const Experiment& experiment, const sim::RunOptions& request);
 
 // All recorded exports of the experiment, built in or not.
 std::vector<scenarios::InputExport> AllInput(const Experiment& experiment);

@@ -19,7 +19,7 @@ bool IsAbout(const RiskySetting& risk, const std::string& monitor) {
 
 class ControlRuns {
  public:
-  ControlRuns(const Experiment& experiment, const RunRequest& request, const sim::Report& report)
+  ControlRuns(const Experiment& experiment, const sim::RunOptions& request, const sim::Report& report)
       : experiment_(experiment), request_(request), report_(report) {}
 
   [[nodiscard]] bool HasFailed(const sim::MonitorReport& monitor) const {
@@ -122,21 +122,21 @@ class ControlRuns {
     sim::Plan& plan = experiment.scenario.plan;
     if (events_left_ == 0) return {};
     plan.max_events = std::min(std::max(plan.max_events, kFewestEvents), events_left_);
-    const RunRequest control{.seed = seed, .stop = request_.stop, .extras = {.seeks_causes = false}};
+    const sim::RunOptions control{.seed = seed, .stop = request_.stop, .seeks_causes = false};
     sim::Report report = Run(experiment, control).value_or(sim::Report{});
     events_left_ -= std::min(events_left_, report.events);
     return report;
   }
 
   const Experiment& experiment_;
-  const RunRequest& request_;
+  const sim::RunOptions& request_;
   const sim::Report& report_;
   mutable std::uint64_t events_left_ = 10'000'000;  // the verdict waits for these runs, so they get only a few seconds
 };
 
 }  // namespace
 
-void AddHints(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+void AddHints(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report) {
   const ControlRuns controls(experiment, request, report);
   const auto has_failed = [&](const sim::MonitorReport& monitor) { return controls.HasFailed(monitor); };
   if (!experiment.protocol->efforts.spare_runs || !report.cut_short.empty() ||

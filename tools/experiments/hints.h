@@ -12,6 +12,6 @@ namespace tools {
 
 // Appends the hints to the explanations of the violated invariants, or else of the undecided ones. Runs of programs are
 // too slow for control runs, and get none.
-void AddHints(const Experiment& experiment, const RunRequest& request, sim::Report& report);
+void AddHints(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report);
 
 }  // namespace tools

@@ -62,7 +62,7 @@ struct LevelTotals {
   void Add(const sim::Report& report);
 };
 
-// RunExtras::has_measures slows a run down. So `run` and `fuzz` ask for it only if the scenario has regions, or if its
+// RunOptions::has_measures slows a run down. So `run` and `fuzz` ask for it only if the scenario has regions, or if its
 // protocol detects failures.
 bool DetectsFailures(const Experiment& experiment);
 bool NeedsMeasures(const Experiment& experiment);

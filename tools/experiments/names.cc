@@ -91,16 +91,17 @@ struct EmissionFinder {
   }
 };
 
-void NameSpan(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+void NameSpan(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report) {
   sim::Violation& violation = *report.violation;
   EmissionFinder finder{*violation.details.span};
   Observer<EmissionFinder, std::variant<facts::SpanEmitted>> observer({&finder});
-  const RunRequest again{.seed = request.seed,
-                         .stop = &finder.stop,
-                         .keep_going = request.keep_going,
-                         .fresh = request.fresh,
-                         .extras = {.confirms = false, .seeks_causes = false},
-                         .span_observer = &observer};
+  const sim::RunOptions again{.seed = request.seed,
+                              .fresh = request.fresh,
+                              .stop = &finder.stop,
+                              .keep_going = request.keep_going,
+                              .confirms = false,
+                              .seeks_causes = false,
+                              .span_observer = &observer};
   if (!Run(experiment, again).ok() || !finder.found) return;
   const auto& [node, span] = *finder.found;
   const std::string fingerprint = core::Text(span.content);
@@ -237,7 +238,7 @@ SpanLabel SpanLabels::Of(core::NodeId application, std::uint64_t id) const {
   return {id, absl::StrCat("service-", service), absl::StrCat("op-", service)};
 }
 
-void AddNames(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
+void AddNames(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report) {
   report.node_names = NodeNamesOf(experiment);
   const BallotNames ballots(experiment);
   if (report.node_names.empty() && !ballots.are_used()) return;
@@ -251,7 +252,7 @@ void AddNames(const Experiment& experiment, const RunRequest& request, sim::Repo
     violation.details.nodes = NodesOf(violation);
     name(violation.explanation);
   }
-  if (violation.details.span && request.extras.seeks_causes && !request.fresh) NameSpan(experiment, request, report);
+  if (violation.details.span && request.seeks_causes && !request.fresh) NameSpan(experiment, request, report);
 }
 
 }  // namespace tools

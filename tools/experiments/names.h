@@ -63,8 +63,8 @@ class SpanLabels {
   std::map<std::uint64_t, SpanLabel> recorded_;
 };
 
-// Names the nodes and ballots in the sentences of a report. With RunExtras::seeks_causes, it also repeats the run up to
-// the violation's span, to name that.
-void AddNames(const Experiment& experiment, const RunRequest& request, sim::Report& report);
+// Names the nodes and ballots in the sentences of a report. With RunOptions::seeks_causes, it also repeats the run up
+// to the violation's span, to name that.
+void AddNames(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report);
 
 }  // namespace tools

@@ -58,14 +58,14 @@ class Follower {
 }  // namespace
 }  // namespace overwrite
 
-void NameOverwrite(const Experiment& experiment, const RunRequest& request, sim::Report& report) {
-  if (!report.violation || report.programs || !request.extras.seeks_causes || request.fresh) return;
+void NameOverwrite(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report) {
+  if (!report.violation || report.programs || !request.seeks_causes || request.fresh) return;
   sim::Violation& violation = *report.violation;
   const core::Details& details = violation.details;
   if (violation.monitor != "linearizability" || !details.key || details.values.size() != 1) return;
   overwrite::Follower follower(*details.key, details.values.front());
   Observer<overwrite::Follower, std::variant<facts::Invoked, facts::Returned>> observer({&follower});
-  const RunRequest again{.seed = request.seed, .extras = {.seeks_causes = false}, .span_observer = &observer};
+  const sim::RunOptions again{.seed = request.seed, .seeks_causes = false, .span_observer = &observer};
   if (!Run(experiment, again).ok() || follower.sentence().empty()) return;
   violation.explanation = follower.sentence();
   for (sim::MonitorReport& monitor : report.monitors) {

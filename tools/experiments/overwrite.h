@@ -10,6 +10,6 @@
 namespace tools {
 
 // Rewrites the sentence of such a violation by a protocol. Leaves any other report as it is.
-void NameOverwrite(const Experiment& experiment, const RunRequest& request, sim::Report& report);
+void NameOverwrite(const Experiment& experiment, const sim::RunOptions& request, sim::Report& report);
 
 }  // namespace tools

@@ -22,7 +22,7 @@ bool Agree(const std::vector<sim::Checkpoint>& one, const std::vector<sim::Check
 }
 
 // Runs on a new thread, whose memory has other addresses than the caller's, and may reuse that of a finished worker.
-absl::StatusOr<sim::Report> RunNearby(const Experiment& experiment, const RunRequest& request) {
+absl::StatusOr<sim::Report> RunNearby(const Experiment& experiment, const sim::RunOptions& request) {
   absl::StatusOr<sim::Report> report = absl::UnknownError("");
   std::jthread([&] { report = Run(experiment, request); }).join();
   return report;
@@ -35,7 +35,7 @@ bool BeginsTheSame(const Experiment& experiment, const sim::Report& report) {
   if (!drawn.ok()) return true;
   std::uint64_t& most = drawn->scenario.plan.max_events;
   most = std::min(most, experiment.protocol->efforts.repeated_events);
-  const absl::StatusOr<sim::Report> again = RunNearby(*drawn, {.seed = report.seed, .extras = {.seeks_causes = false}});
+  const absl::StatusOr<sim::Report> again = RunNearby(*drawn, {.seed = report.seed, .seeks_causes = false});
   if (!again.ok()) return !IsNotDeterministic(again.status());
   const bool whole = again->cut_short == report.cut_short;
   return Agree(report.ladder, again->ladder) && (!whole || again->digest == report.digest);
@@ -45,7 +45,7 @@ std::string WhyTwoDigests(const Experiment& experiment, const std::string& who, 
                           const sim::Report& second) {
   std::string text = "not deterministic: " + who + " gave digest " + core::ToHex(first.digest) + ", then " +
                      core::ToHex(second.digest) + "\n  ";
-  const RunRequest request{.seed = first.seed, .trail = true, .extras = {.confirms = false}};
+  const sim::RunOptions request{.seed = first.seed, .confirms = false, .trail = true};
   const sim::programs::UnderPtrace only_the_other;
   const absl::StatusOr<sim::Report> one = RunNearby(experiment, request), other = Run(experiment, request);
   const bool differ = one.ok() && other.ok() && one->digest != other->digest;

@@ -131,8 +131,7 @@ class Explainer {
   }
 
   absl::StatusOr<sim::Report> Rehearse(invariants::Monitor* observer) const {
-    return Run(Limited(how_.max_events),
-               {.seed = seed_, .extras = {.seeks_causes = how_.seeks_causes}, .span_observer = observer});
+    return Run(Limited(how_.max_events), {.seed = seed_, .seeks_causes = how_.seeks_causes, .span_observer = observer});
   }
 
   // The story of programs that store traces follows a span, unless their violation is about something else.
@@ -217,14 +216,14 @@ class Explainer {
   absl::StatusOr<sim::Report> Record(std::uint64_t limit, const sim::TimelineOptions& timeline,
                                      invariants::Monitor* observer) {
     return Run(Limited(limit), {.seed = seed_,
+                                .seeks_causes = false,
                                 .record = true,
+                                .timeline = timeline,
+                                .fact_words = how_.in_words && tell_ == nullptr ? &PhraseFact : nullptr,
                                 .trail = how_.steps,
                                 .causes = true,
+                                .told_span = told_span_,
                                 .history = HasHistory(experiment_) ? &recorded_ : nullptr,
-                                .extras = {.timeline = timeline,
-                                           .seeks_causes = false,
-                                           .fact_words = how_.in_words && tell_ == nullptr ? &PhraseFact : nullptr,
-                                           .told_span = told_span_},
                                 .span_observer = observer});
   }
 
@@ -377,9 +376,9 @@ class Explainer {
         // Seeds far from those that people type.
         constexpr std::uint64_t kFar = std::uint64_t{1} << 63;
         // Nodes draw at startup, before the first event, so re-randomising everything needs another seed.
-        const RunRequest request =
-            after_event == 0 ? RunRequest{.seed = kFar + number, .extras = {.seeks_causes = false}}
-                             : RunRequest{.seed = seed_, .fresh = sim::FreshChoices{after_event, kFar + number}};
+        const sim::RunOptions request =
+            after_event == 0 ? sim::RunOptions{.seed = kFar + number, .seeks_causes = false}
+                             : sim::RunOptions{.seed = seed_, .fresh = sim::FreshChoices{after_event, kFar + number}};
         violated += Violates(Run(hurried, request), violation().monitor);
       }
     };

@@ -109,7 +109,7 @@ struct ExplainHow {
   bool any_run = false;      // also tell a run that violates nothing, as a question does
   bool steps = true;         // false: only the story is wanted, which takes less time and memory
   bool in_words = false;     // steps and timeline have the facts of collectors in words (fact_phrases.h)
-  bool seeks_causes = true;  // as in sim::RunExtras
+  bool seeks_causes = true;  // as in sim::RunOptions
   bool effects = true;       // the story tells the effects of its steps, for which the nodes' fields are followed
   std::uint64_t odds_up_to_events = UINT64_MAX;  // a later violation gets no odds
   // Gets the explanation as soon as it lacks only the odds, which take much longer than the rest.

@@ -6,7 +6,7 @@
 
 namespace tools {
 
-// For sim::RunExtras::fact_words.
+// For sim::RunOptions::fact_words.
 bool PhraseFact(const sim::EntrySource& fact, sim::Entry& entry);
 
 // Its `rest` gives the reason: ": the queue is full".

@@ -31,10 +31,9 @@ class Search {
 
   absl::StatusOr<sim::Report> Play(const Experiment& experiment, std::uint64_t seed) {
     Observer<Search, Facts> observer({this});
-    return Run(experiment, {.seed = seed,
-                            .causes = true,
-                            .extras = {.seeks_causes = false, .span_search = &search_},
-                            .span_observer = &observer});
+    return Run(
+        experiment,
+        {.seed = seed, .seeks_causes = false, .causes = true, .span_observer = &observer, .span_search = &search_});
   }
 
   template <class F>

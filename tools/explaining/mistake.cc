@@ -81,8 +81,7 @@ class EarlyChecks final : public Monitor {
 };
 
 std::optional<Mistake> AsStated(const Experiment& experiment, std::uint64_t seed, const core::Details& details) {
-  const absl::StatusOr<sim::Report> report =
-      Run(experiment, {.seed = seed, .causes = true, .extras = {.seeks_causes = false}});
+  const absl::StatusOr<sim::Report> report = Run(experiment, {.seed = seed, .seeks_causes = false, .causes = true});
   Mistake found{details.nodes.front(), *details.cause_at};
   for (std::size_t i = 0; report.ok() && i < report->causes.size(); ++i) {
     const sim::Cause& cause = report->causes[i];
@@ -97,7 +96,7 @@ std::optional<Mistake> AsStated(const Experiment& experiment, std::uint64_t seed
 std::optional<Mistake> ByEarlyChecks(const Experiment& experiment, std::uint64_t seed,
                                      const invariants::Invariant& invariant) {
   const auto run = [&](EarlyChecks& checks) {
-    return Run(experiment, {.seed = seed, .extras = {.seeks_causes = false}, .span_observer = &checks}).ok();
+    return Run(experiment, {.seed = seed, .seeks_causes = false, .span_observer = &checks}).ok();
   };
   EarlyChecks counter(invariant.make(), UINT64_MAX, 1);
   if (!run(counter)) return std::nullopt;

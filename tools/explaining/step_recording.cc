@@ -241,15 +241,15 @@ absl::StatusOr<RecordedSteps> RecordSteps(const Experiment& experiment, std::uin
   // The timeline follows large fields only near this limit, so it must not depend on the length of the run.
   Experiment limited = experiment;
   limited.scenario.plan.max_events = std::min(limited.scenario.plan.max_events, kMostRecordedSteps);
-  RunRequest request{.seed = seed, .record = true, .causes = true, .extras = {.seeks_causes = false}};
-  if (!is_plain) request.extras.timeline = {.differences = true, .lines = false, .outputs = true};
+  sim::RunOptions request{.seed = seed, .seeks_causes = false, .record = true, .causes = true};
+  if (!is_plain) request.timeline = {.differences = true, .lines = false, .outputs = true};
   absl::StatusOr<sim::Report> report = Run(limited, request);
   if (!report.ok()) return report.status();
   const absl::StatusOr<Experiment> drawn = ForSeed(experiment, seed);
   if (!drawn.ok()) return drawn.status();
   const bool is_cut = report->exhausted_events && report->events >= kMostRecordedSteps;
   const absl::StatusOr<sim::Report> whole =
-      is_cut ? Run(experiment, {.seed = seed, .extras = {.seeks_causes = false}}) : sim::Report{};
+      is_cut ? Run(experiment, {.seed = seed, .seeks_causes = false}) : sim::Report{};
   if (!whole.ok()) return whole.status();
   // A scenario of programs has the files that they run, which are the very change.
   const std::string scenario =

@@ -90,7 +90,7 @@ class TwinSearch {
     Experiment bounded = twin.experiment;
     bounded.scenario.plan.max_events = std::min(bounded.scenario.plan.max_events, kBudget);
     const absl::StatusOr<sim::Report> report =
-        Run(bounded, {.seed = violated_.seed, .stop = stop_, .fresh = twin.fresh});
+        Run(bounded, {.seed = violated_.seed, .fresh = twin.fresh, .stop = stop_});
     if (!report.ok()) return false;
     spent_ += report->events;
     const std::optional<sim::Violation>& other = report->violation;

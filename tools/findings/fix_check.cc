@@ -213,8 +213,8 @@ class Checker {
 
   // A violation by programs must repeat before it is reported.
   [[nodiscard]] absl::Status Confirm(const FixCheck::Sighting& found) const {
-    RunRequest request = PlainRequest(found.seed, budget_);
-    request.extras.confirms = true;
+    sim::RunOptions request = PlainRequest(found.seed, budget_);
+    request.confirms = true;
     const auto has_its_storm = [&](const Experiment& form) {
       return !found.extended_storm || form.scenario.plan.storm == found.extended_storm;
     };

@@ -20,7 +20,7 @@ std::vector<std::string> IdleSettings(const std::string& file, const std::vector
     const absl::StatusOr<Experiment> experiment = seed.ok() ? Prepare(*seed) : seed.status();
     if (!experiment.ok()) continue;  // the others need this one
     const absl::StatusOr<sim::Report> without =
-        Run(*experiment, {.seed = report.seed, .stop = stop, .extras = {.confirms = false, .seeks_causes = false}});
+        Run(*experiment, {.seed = report.seed, .stop = stop, .confirms = false, .seeks_causes = false});
     if (!without.ok() || without->digest != report.digest) continue;
     sentences.push_back(absl::StrCat("--set ", ShellQuoted(sets[place]), " changes no event in this run of ",
                                      Count(experiment->scenario.plan.nodes, "node"), " and ",

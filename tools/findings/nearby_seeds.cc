@@ -21,8 +21,7 @@ std::optional<std::uint64_t> NearbyFailingSeed(const Experiment& experiment, std
   for (std::uint64_t i = 1; AreFewNearbySeeds(experiment, i - 1, events) && !(stop != nullptr && *stop); ++i) {
     if (progress) progress(i - 1);
     const absl::StatusOr<sim::Report> report =
-        Run(experiment,
-            {.seed = seed + i, .stop = const_cast<std::atomic<bool>*>(stop), .extras = {.seeks_causes = false}});
+        Run(experiment, {.seed = seed + i, .stop = const_cast<std::atomic<bool>*>(stop), .seeks_causes = false});
     if (!report.ok()) return std::nullopt;
     if (IsRecorded(recorded, FailureOf(*report))) return seed + i;
     events += CostOf(*report);

@@ -23,8 +23,7 @@ struct Recording {
 absl::StatusOr<Recording> RunAndRecord(const absl::StatusOr<scenarios::LoadedSeed>& seed) {
   const absl::StatusOr<Experiment> experiment = seed.ok() ? Prepare(*seed) : seed.status();
   if (!experiment.ok()) return experiment.status();
-  absl::StatusOr<sim::Report> report =
-      Run(*experiment, {.seed = seed->seed, .trail = true, .extras = {.confirms = false}});
+  absl::StatusOr<sim::Report> report = Run(*experiment, {.seed = seed->seed, .confirms = false, .trail = true});
   if (!report.ok()) return report.status();
   return Recording{scenarios::SeedFileOf(experiment->scenario, *report, OwnInput(*experiment), Version()),
                    *std::move(report)};

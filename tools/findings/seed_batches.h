@@ -26,11 +26,13 @@ void RunFollowingSeeds(std::uint64_t seed, const RunBudget& budget, Run run, Wan
 }
 
 // A run whose only results of interest are its verdict and its counts. It only reads the flag.
-inline RunRequest PlainRequest(std::uint64_t seed, const RunBudget& budget,
-                               std::optional<std::uint64_t> ends_early_from = std::nullopt) {
+inline sim::RunOptions PlainRequest(std::uint64_t seed, const RunBudget& budget,
+                                    std::optional<std::uint64_t> ends_early_from = std::nullopt) {
   return {.seed = seed,
           .stop = const_cast<std::atomic<bool>*>(budget.stop),
-          .extras = {.confirms = false, .seeks_causes = false, .ends_early_from = ends_early_from}};
+          .ends_early_from = ends_early_from,
+          .confirms = false,
+          .seeks_causes = false};
 }
 
 }  // namespace tools

@@ -11,7 +11,7 @@
 
 namespace tools {
 
-// The value for RunExtras::ends_early_from. `event` is that of the known violation in a similar run, or 0.
+// The value for RunOptions::ends_early_from. `event` is that of the known violation in a similar run, or 0.
 std::optional<std::uint64_t> EarlyEndFor(const std::string& invariant, std::uint64_t event);
 
 // Some runs of the check of a fix go on all the same, since the fix may have moved the bug to the final reads.

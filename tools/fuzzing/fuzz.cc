@@ -114,11 +114,12 @@ class Piece {
   [[nodiscard]] absl::StatusOr<sim::Report> RunOnce(std::uint64_t run) {
     const FuzzTarget& target = plan_.TargetOf(run);
     // Failure detectors add their news to their probes, so only the bytes show how much they gossip.
-    const RunRequest request{.seed = plan_.SeedOf(run),
-                             .stop = &StopRequested(),
-                             .measure = DetectsFailures(target.experiment),
-                             .extras = {.confirms = false, .has_measures = NeedsMeasures(target.experiment)},
-                             .hashes_draw = false};
+    const sim::RunOptions request{.seed = plan_.SeedOf(run),
+                                  .stop = &StopRequested(),
+                                  .confirms = false,
+                                  .measure = DetectsFailures(target.experiment),
+                                  .has_measures = NeedsMeasures(target.experiment),
+                                  .hashes_draw = false};
     absl::StatusOr<sim::Report> report = Run(target.experiment, request);
     if (!report.ok()) return report;
     const bool is_unconfirmed = report->violation && !HasSpareRuns(target) && !HasKnownSymptom(target, *report);

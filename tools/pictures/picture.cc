@@ -147,11 +147,11 @@ struct Rehearsal {
 absl::StatusOr<Rehearsal> Rehearse(const Experiment& experiment, std::uint64_t seed, const PictureOptions& options) {
   Rehearsal rehearsal;
   ServiceRecorder recorder(experiment);
-  RunRequest request{.seed = seed, .stop = options.stop};
-  if (options.service) request.extras.service_observer = &recorder;
+  sim::RunOptions request{.seed = seed, .stop = options.stop};
+  if (options.service) request.service_observer = &recorder;
   if (options.pipeline && experiment.traffic) {
     absl::StatusOr<PipelinePicture> pipeline =
-        DepictPipeline(experiment, seed, options, std::exchange(request.extras.service_observer, nullptr));
+        DepictPipeline(experiment, seed, options, std::exchange(request.service_observer, nullptr));
     if (!pipeline.ok()) return pipeline.status();
     rehearsal.pipeline = std::make_shared<PipelinePicture>(*std::move(pipeline));
     rehearsal.report = rehearsal.pipeline->report;
@@ -192,7 +192,8 @@ PicturedRun Pictured(const sim::Report& rehearsed, sim::Report& recorded, const 
 }
 
 // `rehearsed` may be longer than this experiment's run.
-absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest request, const sim::Report& rehearsed) {
+absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, sim::RunOptions request,
+                                          const sim::Report& rehearsed) {
   // The limit tells the timeline's recorder where the run ends.
   std::uint64_t& limit = experiment.scenario.plan.max_events;
   limit = std::min(limit, rehearsed.events + 1);
@@ -200,8 +201,8 @@ absl::StatusOr<PicturedRun> DepictHolding(Experiment experiment, RunRequest requ
   request.record = true;
   request.history = HasHistory(experiment) ? &recorded : nullptr;
   const auto tell = experiment.protocol->ways.tell;
-  request.extras.seeks_causes = false;
-  if (tell == nullptr) request.extras.fact_words = &PhraseFact;
+  request.seeks_causes = false;
+  if (tell == nullptr) request.fact_words = &PhraseFact;
   absl::StatusOr<sim::Report> report = Run(experiment, request);
   if (!report.ok()) return report.status();
   const auto story = tell != nullptr ? std::make_shared<story::Story>(tell(*report, {}, std::nullopt)) : nullptr;
@@ -271,12 +272,12 @@ absl::StatusOr<PicturedRun> DepictRun(const Experiment& experiment, const sim::R
   if (options.progress) options.progress("  recording " + Count(rehearsed.events, "event"));
   const bool has_story = rehearsed.violation || options.story || !options.question.empty();
   absl::StatusOr<PicturedRun> run =
-      has_story ? DepictExplained(experiment, rehearsed, options)
-                : DepictHolding(experiment,
-                                {.seed = rehearsed.seed,
-                                 .stop = options.stop,
-                                 .extras = {.timeline = TimelineOptionsFor(rehearsed, options)}},
-                                rehearsed);
+      has_story
+          ? DepictExplained(experiment, rehearsed, options)
+          : DepictHolding(
+                experiment,
+                {.seed = rehearsed.seed, .stop = options.stop, .timeline = TimelineOptionsFor(rehearsed, options)},
+                rehearsed);
   if (absl::Status stopped = CheckNotStopped(options); !stopped.ok()) return stopped;
   if (!run.ok() || run->digest == core::ToHex(rehearsed.digest)) return run;
   return TwoDigestsError(rehearsed.seed);
@@ -295,10 +296,9 @@ absl::StatusOr<PicturedRun> DepictBeginning(Experiment experiment, const sim::Re
   constexpr std::uint64_t kSpans = 10'000, kEvents = 20'000;
   const std::uint64_t spans = rehearsed.spans ? rehearsed.spans->emitted : 0;
   experiment.scenario.plan.max_events = std::min(rehearsed.events / (spans / kSpans + 1) + 1, kEvents);
-  return DepictHolding(
-      std::move(experiment),
-      {.seed = rehearsed.seed, .stop = options.stop, .extras = {.timeline = sim::TimelineOptions{.lines = false}}},
-      rehearsed);
+  return DepictHolding(std::move(experiment),
+                       {.seed = rehearsed.seed, .stop = options.stop, .timeline = sim::TimelineOptions{.lines = false}},
+                       rehearsed);
 }
 
 // A run that is too large is cut only if another tab tells what it is about.
@@ -339,11 +339,11 @@ std::optional<std::uint64_t> PartingOf(const Timeline& first, const Timeline& ot
 // The twin is pictured a little beyond the violation.
 absl::StatusOr<PicturedRun> DepictTwin(Twin twin, const sim::Report& violated, const PictureOptions& options) {
   constexpr std::uint64_t kMoreEvents = 4;
-  RunRequest request{.seed = violated.seed, .stop = options.stop, .fresh = twin.fresh};
+  sim::RunOptions request{.seed = violated.seed, .fresh = twin.fresh, .stop = options.stop};
   const absl::StatusOr<sim::Report> whole = Run(twin.experiment, request);
   if (!whole.ok()) return whole.status();
   twin.experiment.scenario.plan.max_events = violated.events + violated.events / 8 + kMoreEvents;
-  request.extras.timeline = TimelineOptionsFor(violated, options);
+  request.timeline = TimelineOptionsFor(violated, options);
   absl::StatusOr<PicturedRun> run = DepictHolding(twin.experiment, request, *whole);
   if (run.ok()) run->name = "twin, " + Displayable(WithNodeNames(twin.difference, run->node_names));
   return run;

@@ -128,14 +128,14 @@ PipelinePicture LayOutPipeline(const Experiment& experiment) {
 
 absl::StatusOr<PipelinePicture> DepictPipeline(const Experiment& experiment, std::uint64_t seed,
                                                const PictureOptions& options, sim::ServiceObserver* service) {
-  const RunRequest request{.seed = seed, .stop = options.stop};
+  const sim::RunOptions request{.seed = seed, .stop = options.stop};
   PipelinePicture layout = LayOutPipeline(experiment);
   std::string work = "counting spans";
   const PipelineRecorderOptions how{.reached = [&](core::Duration time) {
     if (options.progress) options.progress(absl::StrCat("  ", work, "  ", Seconds(time)));
   }};
-  RunRequest first = request;
-  first.extras.service_observer = service;
+  sim::RunOptions first = request;
+  first.service_observer = service;
   absl::StatusOr<PipelinePicture> picture = RecordPipeline(experiment, first, layout, how);
   if (!picture.ok()) return picture;
   layout.follows_backend = picture->Totals().destinations.front().lost.contains({"cluster", "disk_lost"});

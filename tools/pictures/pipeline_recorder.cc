@@ -339,8 +339,8 @@ class PipelineRecorder {
 
 }  // namespace
 
-absl::StatusOr<PipelinePicture> RecordPipeline(const Experiment& experiment, RunRequest request, PipelinePicture layout,
-                                               const PipelineRecorderOptions& options) {
+absl::StatusOr<PipelinePicture> RecordPipeline(const Experiment& experiment, sim::RunOptions request,
+                                               PipelinePicture layout, const PipelineRecorderOptions& options) {
   PipelineRecorder recorder(layout, options);
   Observer<PipelineRecorder,
            std::variant<facts::ChildStarted, facts::SpanEmitted, facts::SpanAccepted, facts::SpanConfirmed,

@@ -19,7 +19,7 @@ struct PipelineRecorderOptions {
 };
 
 // If `layout` has traces, only their spans are recorded, with every hop.
-absl::StatusOr<PipelinePicture> RecordPipeline(const Experiment& experiment, RunRequest request, PipelinePicture layout,
-                                               const PipelineRecorderOptions& options = {});
+absl::StatusOr<PipelinePicture> RecordPipeline(const Experiment& experiment, sim::RunOptions request,
+                                               PipelinePicture layout, const PipelineRecorderOptions& options = {});
 
 }  // namespace tools

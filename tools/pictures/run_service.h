@@ -72,7 +72,7 @@ struct RunService {
   [[nodiscard]] std::vector<std::int64_t> BacklogOf(const Region& region) const;
 };
 
-// Fills a RunService, as the RunExtras::service_observer of one run. The experiment must be no swarm.
+// Fills a RunService, as the RunOptions::service_observer of one run. The experiment must be no swarm.
 class ServiceRecorder final : public sim::ServiceObserver {
  public:
   explicit ServiceRecorder(const Experiment& experiment);

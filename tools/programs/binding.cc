@@ -271,7 +271,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
 absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   if (!job.plan->programs) return absl::InvalidArgumentError("the scenario has no cluster.programs");
   const auto plan = std::make_shared<sim::Plan>(*job.plan);
-  if (const auto& listed = plan->programs->machines.front().threads.listed; listed && listed->seed != job.seed)
+  if (const auto& listed = plan->programs->machines.front().threads.listed; listed && listed->seed != job.options.seed)
     sim::programs::ListStalls(nullptr, *plan);
   Setup setup = DefaultSetup(job, *plan);
   const std::unique_ptr<Workload> workload =
@@ -284,14 +284,14 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   for (std::uint32_t node = 0; node < setup.nodes; ++node)
     cluster.computers.push_back(std::make_unique<Computer>(cluster, node));
   HistoryRecorder recorder(/*stores_told=*/false);
-  ProgramsPanel panel(job.history != nullptr ? &recorder : nullptr, cluster);
-  sim::RunOptions options = internal::OptionsOf(job);
-  if (setup.audit) options.extras.asks_for_time = [&setup] { return setup.audit->AsksForTime(); };
+  ProgramsPanel panel(job.options.history != nullptr ? &recorder : nullptr, cluster);
+  sim::RunOptions options = job.options;
+  if (setup.audit) options.asks_for_time = [&setup] { return setup.audit->AsksForTime(); };
   sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, options);
   cluster.EndCapture();
   if (!cluster.error.ok()) return cluster.error;
-  if (job.history != nullptr) *job.history = recorder.Take();
-  if (setup.driver) setup.driver->Finish(report, job.history);
+  if (job.options.history != nullptr) *job.options.history = recorder.Take();
+  if (setup.driver) setup.driver->Finish(report, job.options.history);
   ReportPrograms(cluster, report);
   return report;
 } catch (const Misconfigured& reason) {
@@ -305,7 +305,7 @@ absl::StatusOr<sim::Report> RunWithoutFaults(const Job& job) {
   calm.faults.clear();
   calm.windows.reset();
   const core::CheckContext context = core::ThisThreadsCheckContext();
-  auto control = RunPrograms({.plan = &calm, .seed = job.seed, .traffic = job.traffic, .stop = job.stop});
+  auto control = RunPrograms({&calm, job.traffic, {.seed = job.options.seed, .stop = job.options.stop}});
   core::ThisThreadsCheckContext() = context;
   return control;
 }
@@ -316,7 +316,7 @@ absl::StatusOr<sim::Report> RunCalmly(Setup& setup, std::uint64_t seed) {
   programs->is_control = true;
   for (sim::programs::MachinePlan& machine : programs->machines) machine.threads = {};
   plan.programs = programs;
-  auto control = RunWithoutFaults({.plan = &plan, .seed = seed, .traffic = setup.job.traffic, .stop = setup.job.stop});
+  auto control = RunWithoutFaults({&plan, setup.job.traffic, {.seed = seed, .stop = setup.job.options.stop}});
   if (!control.ok()) return control;
   // They come after all uses by the run itself.
   for (auto& [place, input] : control->programs->inputs) {

@@ -65,7 +65,8 @@ void Computer::Step(Node& shown, sim::MachineStep& step, Node::Env& env, absl::F
   }
   if (!cluster_.error.ok()) step.cut_short = "error";
   // The engine looks only after many events, which may take seconds here.
-  if (const std::atomic<bool>* stop = cluster_.setup.job.stop; stop != nullptr && *stop) step.cut_short = "stopped";
+  if (const std::atomic<bool>* stop = cluster_.setup.job.options.stop; stop != nullptr && *stop)
+    step.cut_short = "stopped";
 }
 
 void Computer::BeginStep() {
@@ -136,7 +137,7 @@ void Computer::EndIfAnswered() {
   if (const std::optional<std::uint64_t> since = cluster_.calls_at_violation) {
     const std::uint64_t budget = cluster_.setup.plan.programs->max_calls_after_violation;
     cluster_.has_its_answer = budget > 0 && cluster_.calls - *since > budget;
-  } else if (const std::optional<std::uint64_t> from = cluster_.setup.job.extras.ends_early_from) {
+  } else if (const std::optional<std::uint64_t> from = cluster_.setup.job.options.ends_early_from) {
     const auto is_back = [this](const std::unique_ptr<Computer>& one) {
       return !one->is_member() || one->WatchUntil(step_->physics) != core::TrueTime::max();
     };

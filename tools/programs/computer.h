@@ -325,7 +325,7 @@ struct Cluster {
   std::optional<std::uint64_t> calls_at_violation{};  // the first
 
   // --- export/taps.cc ---
-  const sim::programs::Capture* capture = setup.job.extras.capture;  // null once it has ended
+  const sim::programs::Capture* capture = setup.job.options.capture;  // null once it has ended
   void EndCaptureIfDue();
   void EndCapture();
 };

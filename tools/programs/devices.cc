@@ -115,11 +115,12 @@ void Computer::Stalled(const sim::programs::Stall& stall, int thread, absl::Func
   using sim::programs::StallList;
   const auto& listed = cluster_.setup.plan.programs->machines[node_].threads.listed;
   acts::Stalls act{thread, stall};
-  if (listed && listed->stalls.size() <= StallList::kMostTold && cluster_.setup.job.record) {
+  if (listed && listed->stalls.size() <= StallList::kMostTold && cluster_.setup.job.options.record) {
     act.stall.place = Excerpt(place(), kLongestRemark);
     Record([&] { return act; });
   }
-  if (cluster_.setup.job.trail && cluster_.stalls.size() < StallList::kMost) cluster_.stalls.push_back(act.stall);
+  if (cluster_.setup.job.options.trail && cluster_.stalls.size() < StallList::kMost)
+    cluster_.stalls.push_back(act.stall);
 }
 
 bool Computer::runs() const { return step_->physics.processes[node_].up() && !paused_; }

@@ -127,7 +127,7 @@ void Computer::Reach(sim::programs::Moment moment) {
     cluster_.moments.fault_at = now();
   moment.event = step_->engine.events() + 1;
   moment.time = step_->engine.now();
-  if (cluster_.setup.job.trail || cluster_.setup.job.record) cluster_.moments.Keep(std::move(moment));
+  if (cluster_.setup.job.options.trail || cluster_.setup.job.options.record) cluster_.moments.Keep(std::move(moment));
 }
 
 bool Computer::Interrupts() const { return cluster_.moments.fault_at == now(); }

@@ -17,8 +17,8 @@ namespace {
 
 // They would see a run twice if the faster tracer gave up. A capture may also write core files, which need ptrace.
 bool HasObservers(const Job& job) {
-  return job.extras.capture != nullptr || job.extras.breakpoint != nullptr || job.extras.service_observer != nullptr ||
-         job.span_observer != nullptr;
+  return job.options.capture != nullptr || job.options.breakpoint != nullptr ||
+         job.options.service_observer != nullptr || job.options.span_observer != nullptr;
 }
 
 // A run uses these at every event, so they must lie in the heap.
@@ -45,8 +45,8 @@ absl::StatusOr<sim::Report> RunWithEitherTracer(const decltype(Protocol::run)& r
   const auto relay = std::make_unique<Relay>();
   relay->plan = *job.plan;
   const auto pass_on = [&] {
-    if (job.stop != nullptr) relay->stop = job.stop->load();
-    if (job.extras.reached != nullptr) *job.extras.reached = relay->reached.load();
+    if (job.options.stop != nullptr) relay->stop = job.options.stop->load();
+    if (job.options.reached != nullptr) *job.options.reached = relay->reached.load();
   };
   pass_on();
 
@@ -55,15 +55,15 @@ absl::StatusOr<sim::Report> RunWithEitherTracer(const decltype(Protocol::run)& r
   const auto run_copy = [&] {
     Job copy = job;
     copy.plan = &relay->plan;
-    copy.stop = &relay->stop;
-    copy.extras.reached = &relay->reached;
+    copy.options.stop = &relay->stop;
+    copy.options.reached = &relay->reached;
     report = run(copy);
     context = core::ThisThreadsCheckContext();
   };
   const std::string why_not = sim::programs::RunInside(run_copy, pass_on);
   if (why_not.empty()) return report;
   if (std::getenv("FAULTLINE_PRINT_TRACER") != nullptr)
-    std::fprintf(stderr, "seed %s runs under ptrace: %s\n", std::to_string(job.seed).c_str(), why_not.c_str());
+    std::fprintf(stderr, "seed %s runs under ptrace: %s\n", std::to_string(job.options.seed).c_str(), why_not.c_str());
   return run(job);
 }
 

@@ -127,11 +127,12 @@ absl::StatusOr<Trial> RunScript(scenarios::LoadedScenario scenario, const Script
   // Only the witness knows which traces the policies want. It slows a run by more than half.
   const bool has_witness = stress.question == Question::kSteady && depth == Depth::kWhole &&
                            std::ranges::any_of(traffic->tiers.topology->tiers, &collector::tiers::Tier::decides);
-  const auto report =
-      tools::Run(*experiment, {.seed = trial.seed,
-                               .stop = &StopRequested(),
-                               .extras = {.seeks_causes = false, .has_witness = has_witness, .has_invariants = false},
-                               .span_observer = &observer});
+  const auto report = tools::Run(*experiment, {.seed = trial.seed,
+                                               .stop = &StopRequested(),
+                                               .has_invariants = false,
+                                               .has_witness = has_witness,
+                                               .seeks_causes = false,
+                                               .span_observer = &observer});
   if (!report.ok()) return report.status();
   CountSpans(*report, trial);
   trial.load = control.end;

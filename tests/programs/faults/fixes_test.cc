@@ -113,9 +113,7 @@ TEST_F(FixOfPrograms, ATrialOfARuleOfFactsEndsOnceTheHealedNodesHaveServed) {
   const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
   const tools::Experiment experiment = tools::PrepareOn("", Path("a/sim/s.txtpb"), {}, "").value();
   const auto events = [&](const std::string& invariant, std::uint64_t event) {
-    return tools::Run(experiment, {.seed = 1, .extras = {.ends_early_from = tools::EarlyEndFor(invariant, event)}})
-        .value()
-        .events;
+    return tools::Run(experiment, {.seed = 1, .ends_early_from = tools::EarlyEndFor(invariant, event)}).value().events;
   };
   const std::uint64_t whole = events("durability", 0);
   EXPECT_LT(events("epoch-monotone", 0), whole);

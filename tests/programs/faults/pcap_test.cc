@@ -75,7 +75,7 @@ TEST(PcapFile, AFullFileEndsWithoutAGap) {
 
 sim::Report RunInto(Pcap& pcap, std::uint64_t last_event) {
   const sim::programs::Capture capture{last_event, std::bind_front(&Pcap::Add, &pcap)};
-  return register_store::Trial{}.Run({.extras = {.capture = &capture}});
+  return register_store::Trial{}.Run({.capture = &capture});
 }
 
 TEST(PcapFile, EachStreamOfARunBeginsWithASynAndHasNoGap) {

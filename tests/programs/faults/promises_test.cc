@@ -44,7 +44,7 @@ struct Case {
     scenarios::AllowPrograms(true);
     const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
     const auto experiment = tools::Prepare(scenarios::ParseScenario(Text(), {}, {}).value(), "");
-    return tools::Run(experiment.value(), {.seed = seed, .extras = {.confirms = false, .seeks_causes = false}}).value();
+    return tools::Run(experiment.value(), {.seed = seed, .confirms = false, .seeks_causes = false}).value();
   }
 };
 

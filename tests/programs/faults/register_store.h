@@ -55,14 +55,14 @@ struct Trial {
     if (!loaded.ok()) return loaded.status();
     return tools::Prepare(*std::move(loaded), "");
   }
-  [[nodiscard]] absl::StatusOr<sim::Report> Try(const tools::RunRequest& request) const {
+  [[nodiscard]] absl::StatusOr<sim::Report> Try(const sim::RunOptions& request) const {
     scenarios::AllowPrograms(true);
     const absl::Cleanup forbid = [] { scenarios::AllowPrograms(false); };
     const auto experiment = Prepare();
     if (!experiment.ok()) return experiment.status();
     return tools::Run(*experiment, request);
   }
-  [[nodiscard]] sim::Report Run(const tools::RunRequest& request = {}) const {
+  [[nodiscard]] sim::Report Run(const sim::RunOptions& request = {}) const {
     auto report = Try(request);
     if (!report.ok()) throw std::runtime_error(report.status().ToString());
     return *std::move(report);

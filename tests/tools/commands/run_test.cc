@@ -30,15 +30,15 @@ const std::vector<sim::Checkpoint> kLadder = {{64, 1s, core::FingerprintOf(1)}, 
 sim::Report Holds(const Job& job) {
   sim::Report report;
   report.scenario = job.plan->name;
-  report.seed = job.seed;
-  report.digest = core::FingerprintOf(job.seed);
+  report.seed = job.options.seed;
+  report.digest = core::FingerprintOf(job.options.seed);
   report.ladder = kLadder;
   report.events = 100;
   report.simulated = 40s;
   report.messages = {.sent = 10, .delivered = 7, .lost = 1, .duplicated = 0, .cut = 2, .dead = 0};
   report.monitors = {{"log-matching", sim::Outcome::kHolds, 12'345, ""}};
-  report.faults = {{"crash", 3, job.seed % 2}};
-  for (std::uint64_t event = job.record_from_event; job.record && event < 100; ++event) {
+  report.faults = {{"crash", 3, job.options.seed % 2}};
+  for (std::uint64_t event = job.options.record_from_event; job.options.record && event < 100; ++event) {
     report.recording.push_back(std::to_string(event) + " something");
   }
   return report;
@@ -53,7 +53,7 @@ sim::Report Violated(const Job& job) {
 }
 
 // Violated under every third seed.
-sim::Report Sometimes(const Job& job) { return job.seed % 3 == 0 ? Violated(job) : Holds(job); }
+sim::Report Sometimes(const Job& job) { return job.options.seed % 3 == 0 ? Violated(job) : Holds(job); }
 
 class Runs : public testing::Test {
  protected:
@@ -84,7 +84,7 @@ class Runs : public testing::Test {
     return {code, out, testing::internal::GetCapturedStderr()};
   }
 
-  RunOptions options_;
+  RunCommandOptions options_;
   Protocol protocol_;
 };
 
@@ -189,7 +189,7 @@ TEST_F(Runs, HintsNameInvariantsOfTheScenario) {
 TEST_F(Runs, PooledMonitorsNeedChecksInOnlyOneRun) {
   const auto odd_seeds_judge = [](const Job& job) {
     sim::Report report = Holds(job);
-    const bool judges = job.seed % 2 == 1;
+    const bool judges = job.options.seed % 2 == 1;
     report.monitors.push_back({"vote-once", judges ? sim::Outcome::kHolds : sim::Outcome::kInconclusive, judges, ""});
     return report;
   };

@@ -52,7 +52,6 @@ const std::string kShipped =
 
 // ---- the matrix of the shipped scenario ------------------------------------------------------
 
-
 TEST(Compare, OnlyReadsThroughTheLogAreLinearizableAndAllAreSequential) {
   const Result result = Faultline(kShipped + "--seeds 1..6 --verbose");
   EXPECT_EQ(result.code, 0) << "a violated consistency level is a result, not a failure";
@@ -326,7 +325,7 @@ TEST(Compare, AllProtocolsGetTheFaultScheduleOfTheFirst) {
   for (const bool second : {false, true}) {
     Join(second ? "second" : "first", [&, second](const Job& job, sim::Report& report) {
       EXPECT_EQ(job.plan->windows.has_value(), second || !victims[0].empty());
-      if (job.history == nullptr || job.seed != 1) return;
+      if (job.options.history == nullptr || job.options.seed != 1) return;
       for (const sim::FaultWindow& window : report.windows) victims[second].push_back(window.nodes);
     });
   }
@@ -352,7 +351,7 @@ TEST(Compare, NondeterminismExitsWithFour) {
 
 TEST(Compare, AViolatedInvariantIsNamedAndExitsWithOne) {
   Join("broken", [](const Job& job, sim::Report& report) {
-    if (job.seed != 2) return;
+    if (job.options.seed != 2) return;
     report.monitors[0].outcome = sim::Outcome::kViolated;
     report.monitors[0].explanation = "n1 forgot";
     report.violation = sim::Violation{report.monitors[0].name, 7, 1s, core::NodeId{1}, "n1 forgot"};

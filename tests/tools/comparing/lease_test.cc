@@ -130,7 +130,7 @@ class LeaseMargin : public testing::Test {
     return margin;
   }
 
-  RunOptions options_;
+  RunCommandOptions options_;
 
  private:
   const harness::TemporaryFolder folder_;

@@ -196,16 +196,16 @@ absl::StatusOr<sim::Report> MadeUp(const Job& job) {
   const std::uint32_t n = job.plan->nodes;
   sim::Report report;
   report.scenario = job.plan->name;
-  report.seed = job.seed;
-  if (n > 70 && job.seed == 2) report.cut_short = "budget of 7 events";
+  report.seed = job.options.seed;
+  if (n > 70 && job.options.seed == 2) report.cut_short = "budget of 7 events";
   const auto add = [&](const std::string& name, bool broken, std::uint64_t judged) {
     const sim::Outcome unbroken = judged == 0 ? sim::Outcome::kInconclusive : sim::Outcome::kHolds;
     report.monitors.push_back(
         {name, broken ? sim::Outcome::kViolated : unbroken, judged, broken ? name + " with " + std::to_string(n) : ""});
   };
   add("always", true, 1);
-  add("from-12", n >= 12 && job.seed >= 3, 1);
-  add("from-30", n >= 30 && job.keep_going, 1);  // hidden unless the run continues after a violation
+  add("from-12", n >= 12 && job.options.seed >= 3, 1);
+  add("from-30", n >= 30 && job.options.keep_going, 1);  // hidden unless the run continues after a violation
   add("holds", false, 1);
   add("idle", false, 0);
   add("island", n >= 40 && n < 60, 1);
@@ -217,7 +217,7 @@ absl::StatusOr<sim::Report> MadeUp(const Job& job) {
 absl::StatusOr<sim::Report> Idle(const Job& job) {
   sim::Report report;
   report.scenario = job.plan->name;
-  report.seed = job.seed;
+  report.seed = job.options.seed;
   report.monitors.push_back({"idle", sim::Outcome::kInconclusive, 0, ""});
   return report;
 }
@@ -262,7 +262,7 @@ class MarginCommandTest : public testing::Test {
     return {code, out, testing::internal::GetCapturedStderr()};
   }
 
-  RunOptions options_;
+  RunCommandOptions options_;
 
  private:
   const harness::TemporaryFolder folder_;

@@ -92,7 +92,7 @@ Said RunWhatReads(const std::string& what, SeedRange seeds = {1, 1}) {
   AddToCatalog(std::move(protocol));
 
   const harness::TemporaryFolder folder;
-  RunOptions options;
+  RunCommandOptions options;
   options.scenario = folder.Path("outside.txtpb");
   options.seeds = seeds;
   options.output.progress = false;

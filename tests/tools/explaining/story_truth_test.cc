@@ -181,7 +181,7 @@ TEST_F(StoryTruth, OfRandomTiers) {
     Deliveries deliveries;
     tools::Observer<Deliveries, std::variant<facts::SpanEmitted, facts::SpanCarried>> observer({&deliveries});
     const sim::Report run =
-        tools::Run(experiment, {.seed = seed, .extras = {.seeks_causes = false}, .span_observer = &observer}).value();
+        tools::Run(experiment, {.seed = seed, .seeks_causes = false, .span_observer = &observer}).value();
     for (std::size_t third = 0; third < 3 && !deliveries.spans.empty(); ++third) {
       const facts::SpanEmitted& span = deliveries.spans[deliveries.spans.size() * third / 3];
       // Several reports of one span would share its story.
@@ -204,7 +204,7 @@ TEST_F(StoryTruth, OfRandomProtocols) {
   for (std::uint64_t seed = 1; seed <= Seeds(6); ++seed) {
     SCOPED_TRACE(seed);
     const tools::Experiment experiment = Drawn("swarm", protocols[seed % protocols.size()], seed);
-    const std::uint64_t last = tools::Run(experiment, {.seed = seed, .extras = {.seeks_causes = false}}).value().events;
+    const std::uint64_t last = tools::Run(experiment, {.seed = seed, .seeks_causes = false}).value().events;
     const auto told = tools::Explain(
         experiment, seed, {.runs = 0, .question = {.events = {last}}, .steps = false, .seeks_causes = false});
     CheckStory(*told.value().story, {told->report});

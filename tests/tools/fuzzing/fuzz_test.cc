@@ -458,8 +458,8 @@ TEST(Fuzz, ARepeatedRunWithADifferentDigestGivesADataLossError) {
   std::atomic<std::uint64_t> calls = 0;
   protocol.run = [&](const Job& job) -> absl::StatusOr<sim::Report> {
     sim::Report report;
-    report.seed = job.seed;
-    report.digest = core::FingerprintOf(job.seed < 40 ? job.seed : ++calls);
+    report.seed = job.options.seed;
+    report.digest = core::FingerprintOf(job.options.seed < 40 ? job.options.seed : ++calls);
     return report;
   };
   const FuzzPlan plan = PlanOf(protocol);

@@ -43,7 +43,7 @@ sim::Report RunDeviating(tools::Experiment experiment, const Traffic& of_nodes,
         job, {tools::internal::kConfiguration<collector::PlainBackend>, PlayWithOtherTraffic});
   };
   experiment.protocol = &protocol;
-  return tools::Run(experiment, {.seed = 1, .extras = {.seeks_causes = false}, .span_observer = observer}).value();
+  return tools::Run(experiment, {.seed = 1, .seeks_causes = false, .span_observer = observer}).value();
 }
 
 // "justified-loss: n1 dropped …"; empty if nothing is violated.

@@ -87,12 +87,12 @@ class PipelineWorkload final : public Workload {
     // A pipeline that edits spans on purpose must still be judged for losses, at the end of the run.
     plan_.keep_going |= std::ranges::count(plan_.known_gaps, "span-integrity", &sim::KnownGap::monitor) > 0;
     tally_.timer.emplace(plan_, SpanTimer::Backend{.first = plan_.nodes, .nodes = 1},
-                         setup.job.extras.service_observer);
+                         setup.job.options.service_observer);
     setup.wire = std::make_unique<wire::Recorder>(setup.nodes, connections_.TakersOfOtlp());
     pipeline_.has_short_details = !plan_.programs->machines.front().kernel.is_fifth_or_later();
     pipeline_.wire = setup.wire.get();
     setup.observers.push_back(&observer_);
-    if (setup.job.span_observer != nullptr) setup.observers.push_back(setup.job.span_observer);
+    if (setup.job.options.span_observer != nullptr) setup.observers.push_back(setup.job.options.span_observer);
   }
 
   std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {

@@ -185,8 +185,8 @@ class MaelstromWorkload final : public Workload {
     report.programs->maelstrom = {
         router_.messages_of_servers(), operations_, spread.elements, spread.median, spread.longest,
         spread.between_reads};
-    if (setup_.job.history != nullptr && kind_.object != Object::kModel)
-      *setup_.job.history = {calls_.ledger.history(), {}};
+    if (setup_.job.options.history != nullptr && kind_.object != Object::kModel)
+      *setup_.job.options.history = {calls_.ledger.history(), {}};
     if (kind_.object == Object::kIds) calls_.promises.AddTo(report);
     if (kind_.model.empty() || kind_.object == Object::kModel) return;
     calls_.promises.AddTo(report, [this](const Promises::FaultTimes& fault) {

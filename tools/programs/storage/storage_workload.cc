@@ -56,9 +56,9 @@ class StorageWorkload final : public Workload {
         readers_.servers.push_back({group.first + i, *group.query});
     }
     AddReaders();
-    tally_.timer.emplace(plan_, SpanTimer::Backend{.nodes = plan_.nodes}, setup.job.extras.service_observer);
+    tally_.timer.emplace(plan_, SpanTimer::Backend{.nodes = plan_.nodes}, setup.job.options.service_observer);
     setup.observers.push_back(&observer_);
-    if (setup.job.span_observer != nullptr) setup.observers.push_back(setup.job.span_observer);
+    if (setup.job.options.span_observer != nullptr) setup.observers.push_back(setup.job.options.span_observer);
   }
 
   std::unique_ptr<Behaviour> MakeBehaviour(Host& host) override {
@@ -109,7 +109,7 @@ class StorageWorkload final : public Workload {
     if (plan_.settles_until_done) plan_.settle = std::max(plan_.settle, needed + needed / 4);
     CompleteReaders(plan_);
     readers_.reading = ReadingOf(plan_, *pipeline_.traffic, *pipeline_.assignment);
-    audit_ = AuditOf(plan_, setup_.job.seed, readers_.reading.get());
+    audit_ = AuditOf(plan_, setup_.job.options.seed, readers_.reading.get());
     setup_.audit = audit_.get();
     readers_.collectors = static_cast<std::uint32_t>(readers_.servers.size());
     readers_.load_ends = pipeline_.load_ends;

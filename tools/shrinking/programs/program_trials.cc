@@ -17,7 +17,7 @@ absl::Status RunTrial(const scenarios::SeedFile& file, const TrialLimits& limits
   absl::StatusOr<scenarios::LoadedSeed> loaded = scenarios::Resolve(file, {}, file.name());
   if (!loaded.ok()) return loaded.status();
   // A run only reads its flag.
-  RunRequest request{.seed = loaded->seed, .stop = const_cast<std::atomic<bool>*>(limits.stop), .trail = true};
+  sim::RunOptions request{.seed = loaded->seed, .stop = const_cast<std::atomic<bool>*>(limits.stop), .trail = true};
   absl::StatusOr<Experiment> experiment = Prepare(*std::move(loaded));
   if (!experiment.ok()) return experiment.status();
   trial.experiment = *std::move(experiment);
@@ -29,8 +29,8 @@ absl::Status RunTrial(const scenarios::SeedFile& file, const TrialLimits& limits
   RecordedHistory recorded;
   if (file.scenario().workload().has_client() || !plan.workload.model.empty()) request.history = &recorded;
   request.record = limits.names_stalls;
-  request.extras.confirms = limits.confirms;
-  request.extras.ends_early_from = limits.ends_early_from;
+  request.confirms = limits.confirms;
+  request.ends_early_from = limits.ends_early_from;
   absl::StatusOr<sim::Report> report = Run(trial.experiment, request);
   if (!report.ok()) return report.status();
   trial.report = *std::move(report);

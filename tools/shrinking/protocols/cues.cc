@@ -51,7 +51,7 @@ std::vector<Cue> CuesOf(const SeedFile& file) {
   const auto without_text = [](const sim::EntrySource& /*fact*/, sim::Entry& /*entry*/) { return true; };
   const sim::TimelineOptions events_only{.fields_from_event = UINT64_MAX, .lines = false};
   absl::StatusOr<sim::Report> report =
-      RunFile(file, kMostCuedEvents, {.record = true, .extras = {.timeline = events_only, .fact_words = without_text}});
+      RunFile(file, kMostCuedEvents, {.record = true, .timeline = events_only, .fact_words = without_text});
   if (!report.ok() || !report->timeline) return {};
   std::vector<sim::FaultWindow>& windows = report->windows;
   std::ranges::stable_sort(windows, std::greater(), &sim::FaultWindow::begin);

@@ -23,13 +23,13 @@ absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed) {
   return Prepare(*std::move(loaded));
 }
 
-absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most, RunRequest request) {
+absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most, sim::RunOptions request) {
   absl::StatusOr<Experiment> experiment = PrepareFile(std::move(file), request.seed);
   if (!experiment.ok()) return experiment.status();
   sim::Plan& plan = experiment->scenario.plan;
   plan.max_events = std::min(plan.max_events, most);
   const core::CatchChecks catcher;  // Run turns the exception into a status
-  request.extras.seeks_causes = false;
+  request.seeks_causes = false;
   return Run(*experiment, request);
 }
 

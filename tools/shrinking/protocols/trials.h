@@ -18,7 +18,7 @@ using scenarios::SeedFile;
 
 absl::StatusOr<Experiment> PrepareFile(SeedFile file, std::uint64_t& seed);
 // The run ends after `most` events, and has the file's seed.
-absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most, RunRequest request = {});
+absl::StatusOr<sim::Report> RunFile(SeedFile file, std::uint64_t most, sim::RunOptions request = {});
 // Gives the windows the times and victims of the version's run, and removes those that did not begin.
 Shrunk AsItHappened(const Shrunk& version);
 
