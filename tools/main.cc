@@ -5,7 +5,7 @@
 #include <new>
 
 #include "protocols/foreign/guard.h"
-#include "tools/options.h"
+#include "tools/commands/command_line.h"
 #include "tools/programs/tracers.h"
 #include "tools/support/exit_code.h"
 

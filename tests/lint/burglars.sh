@@ -68,7 +68,7 @@ text() {
   rejects includes protocols/raft/a.h '#include "protocols/core/types.h"'
   rejects includes tools/a.h '#include "tools/views/terminal.h"'
   rejects includes tools/experiments/a.h '#include "tools/views/terminal.h"'
-  rejects includes tools/views/a.h '#include "tools/options.h"'
+  rejects includes tools/views/a.h '#include "tools/commands/command.h"'
   rejects includes tools/other/a.h '#include "tools/binding/catalog.h"'
   accepts includes tools/views/a.h '#include "tools/experiments/experiment.h"'
   rejects includes sim/a.h '#include "protocols/consensus/raft.h"'

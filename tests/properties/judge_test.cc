@@ -16,7 +16,7 @@
 #include "tests/properties/false_alarms.h"
 #include "tests/properties/typed_scenario.h"
 #include "tools/bind.h"
-#include "tools/options.h"
+#include "tools/commands/command_line.h"
 
 namespace properties::judge_test {
 

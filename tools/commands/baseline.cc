@@ -8,6 +8,8 @@
 #include "scenarios/format/file.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
+#include "tools/commands/chosen_run.h"
+#include "tools/commands/explain_command.h"
 #include "tools/commands/perturbation.h"
 
 namespace tools {

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "tools/commands/explain_command.h"
 #include "tools/explaining/step_recording.h"
-#include "tools/options.h"
 
 namespace tools {
 

@@ -18,12 +18,15 @@
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
-#include "tools/commands.h"
 #include "tools/commands/campaign_engines.h"
 #include "tools/commands/command.h"
+#include "tools/commands/fuzz_command.h"
+#include "tools/commands/merge_command.h"
+#include "tools/commands/printing.h"
 #include "tools/experiments/casting.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/shell_words.h"
 
 namespace tools::engines {
 namespace {
@@ -257,13 +260,13 @@ void DescribeCampaign(Command& command) {
     status.Update(Retype(merge, IsChoiceOfMerge, fleet.merge));
     status.Update(fuzz.Complete());
     if (scenarios::ProgramsAreAllowed()) fleet.merge.emplace_back("--allow-programs");
-    options.merge = std::get<MergeOptions>(merge.ToInvocation());
+    options.merge = merge.options<MergeOptions>();
     fleet.sightings = options.merge.sightings;
     status.Update(CheckEngine(options));
     status.Update(CheckNames(options));
     status.Update(ChooseProgram(program, options));
     if (!status.ok()) return status;
-    options.fuzz = std::get<FuzzOptions>(fuzz.ToInvocation());
+    options.fuzz = fuzz.options<FuzzOptions>();
     if (options.fuzz.runs && *options.fuzz.runs < fleet.shards)
       return Want("--shards", "no more shards than runs", std::to_string(fleet.shards));
     fleet.seeded = std::ranges::any_of(fleet.fuzz, [](const auto& word) { return word.starts_with("--seed"); });

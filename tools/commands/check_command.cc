@@ -22,26 +22,56 @@
 #include "invariants/workloads/ledger.h"
 #include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "protocols/core/types.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/text.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/printing.h"
 #include "tools/comparing/comparison.h"
 #include "tools/histories/history_file.h"
 #include "tools/histories/unnamed_changes.h"
 #include "tools/histories/workload_rules.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/shell_words.h"
 #include "tools/views/cluster_report.h"
 #include "tools/views/cycle_picture.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
+#include "tools/views/output_options.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
 namespace {
+
+struct CheckOptions {
+  std::string history;  // "-": standard input
+  std::string model = "register";
+  std::string consistency = "linearizable";  // a name, a column, or "all"
+  std::optional<std::string> initial;        // the initial value of every key, as typed; none: null
+  std::optional<std::uint64_t> max_steps;
+  std::optional<std::uint64_t> max_bytes;
+  OutputOptions output;
+  std::vector<std::string> folders{};  // with the logs of real nodes, in place of a history
+  std::string picture{};               // an SVG file for the cycle of a counterexample; empty: none
+  bool workload = false;               // judge by the rules of the model's built-in workload
+  core::Duration lease{};              // a lock lasts at least this long; 0: not stated
+};
+
+// The command that repeats this check with another consistency.
+std::string CommandLine(const CheckOptions& options, const std::string& consistency) {
+  std::string folders;
+  for (const std::string& folder : options.folders) folders += " " + ShellQuoted(folder);
+  if (!folders.empty()) return ProgramName() + " check" + folders;
+  return ProgramName() + " check " + ShellQuoted(options.history) + " --model " + ShellQuoted(options.model) +
+         " --consistency " + ShellQuoted(consistency) + (options.workload ? " --workload" : "") +
+         (options.lease != core::Duration{} ? " --lease " + core::FormatDuration(options.lease) : "") +
+         (!options.initial           ? ""
+          : options.initial->empty() ? " --initial ''"  // nothing after "=" would take the next argument
+                                     : " --initial=" + ShellQuoted(*options.initial));
+}
 
 using consistency::Consistency;
 using consistency::ConsistencyName;
@@ -474,8 +504,6 @@ int CheckFolders(const CheckOptions& options) {
   return report->outcome == sim::Outcome::kViolated ? kUnexpected : kInconclusive;
 }
 
-}  // namespace
-
 int CheckCommand(const CheckOptions& options) {
   CatchInterruptsOf(options);
   if (!options.folders.empty()) return CheckFolders(options);
@@ -509,8 +537,6 @@ int CheckCommand(const CheckOptions& options) {
   const std::vector<Consistency> all = *ConsistenciesOf(options.consistency, judged, session.history());
   return options.consistency == kAll ? session.All(all) : session.One(all.front());
 }
-
-namespace {
 
 void DescribeCheck(Command& command) {
   CheckOptions& options = command.Runs(&CheckCommand);
@@ -585,17 +611,4 @@ REGISTER_COMMAND(80, "check", "Check the consistency of a client history, or the
                  DescribeCheck);
 
 }  // namespace
-
-std::string CommandLine(const CheckOptions& options, const std::string& consistency) {
-  std::string folders;
-  for (const std::string& folder : options.folders) folders += " " + ShellQuoted(folder);
-  if (!folders.empty()) return ProgramName() + " check" + folders;
-  return ProgramName() + " check " + ShellQuoted(options.history) + " --model " + ShellQuoted(options.model) +
-         " --consistency " + ShellQuoted(consistency) + (options.workload ? " --workload" : "") +
-         (options.lease != core::Duration{} ? " --lease " + core::FormatDuration(options.lease) : "") +
-         (!options.initial           ? ""
-          : options.initial->empty() ? " --initial ''"  // nothing after "=" would take the next argument
-                                     : " --initial=" + ShellQuoted(*options.initial));
-}
-
 }  // namespace tools

@@ -12,7 +12,7 @@
 #include "scenarios/format/kind.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/roots/pack.h"
-#include "tools/commands.h"
+#include "tools/commands/printing.h"
 #include "tools/experiments/casting.h"
 
 namespace tools {

@@ -2,13 +2,25 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
+#include <vector>
 
 #include "absl/status/statusor.h"
 #include "tools/commands/command.h"
 #include "tools/experiments/experiment.h"
+#include "tools/explaining/question.h"
 
 namespace tools {
+
+// One run of a scenario, and a question about it.
+struct RunChoice {
+  std::optional<std::uint64_t> seed{};
+  std::string protocol{};
+  std::vector<std::string> sets{};
+  std::string traces{};
+  Question question{};
+};
 
 struct ChosenRun {
   Experiment experiment;

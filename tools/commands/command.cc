@@ -8,6 +8,7 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 
 namespace tools {

@@ -11,19 +11,20 @@
 // argument parser, which takes ten seconds to compile.
 #pragma once
 
+#include <any>
 #include <cstdint>
 #include <deque>
 #include <functional>
 #include <memory>
 #include <optional>
 #include <string>
-#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/options.h"
+#include "tools/experiments/seeds.h"
+#include "tools/views/output_options.h"
 
 namespace tools {
 
@@ -56,9 +57,7 @@ class Command {
   Options& Runs(int (*execute)(const Options&)) {
     Options& options = Variable<Options>();
     run_ = [execute, &options] { return execute(options); };
-    if constexpr (std::is_constructible_v<Invocation, Options>) {
-      invocation_ = [&options] { return Invocation(options); };
-    }
+    options_ = &options;
     return options;
   }
 
@@ -108,8 +107,11 @@ class Command {
   [[nodiscard]] const auto& take_test() const { return take_test_; }
   [[nodiscard]] absl::Status Complete() const;
   [[nodiscard]] int Run() const { return run_(); }
-  // The options, if `Invocation` has an alternative for them. Otherwise it runs the command.
-  [[nodiscard]] Invocation ToInvocation() const { return invocation_ ? invocation_() : Done{Run()}; }
+  // Those that `Runs` returned.
+  template <class Options>
+  [[nodiscard]] const Options& options() const {
+    return *std::any_cast<Options*>(options_);
+  }
 
  private:
   Argument& AddArgument(const std::string& name, std::string help, Argument::Target target);
@@ -121,7 +123,7 @@ class Command {
   std::vector<std::function<absl::Status()>> steps_;
   std::function<bool(const std::string&)> take_test_;
   std::function<int()> run_;
-  std::function<Invocation()> invocation_;
+  std::any options_;
 };
 
 // The options that repeat these: " --explore --set cluster.nodes=3".

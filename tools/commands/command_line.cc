@@ -1,4 +1,6 @@
 // Parses the command line with CLI11, by the descriptions of the registered commands (command.h).
+#include "tools/commands/command_line.h"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -18,13 +20,14 @@
 #include "scenarios/format/program_trust.h"
 #include "scenarios/format/text.h"
 #include "tools/binding/catalog.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/completions.h"
 #include "tools/commands/pages.h"
+#include "tools/commands/printing.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/optimisation.h"
+#include "tools/support/shell_words.h"
 
 namespace tools {
 namespace {
@@ -307,8 +310,9 @@ std::vector<scenarios::Described> ParametersToSuggest(const std::string& protoco
   return parameters;
 }
 
-// Returns the result of `execute` for the chosen command, or `Done` if help or an error was printed instead.
-Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)) {
+}  // namespace
+
+int RunCommandLine(int argc, char** argv) {
   if (argc > 0 && std::filesystem::path(argv[0]).filename() != "faultline") {
     scenarios::SetProgramName(ShellQuoted(argv[0]));
   }
@@ -344,7 +348,7 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
     words.push_back(help_option.data());
     argv = words.data();
   }
-  if (const auto unknown = UnknownCommand(root, argc, argv)) return Done{Complain(*unknown, "")};
+  if (const auto unknown = UnknownCommand(root, argc, argv)) return Complain(*unknown, "");
   const bool takes_test = argc > 1 && commands.contains(argv[1]) && commands[argv[1]].take_test();
   const std::string test = takes_test ? TakeTestCommand(argc, argv) : "";
   try {
@@ -353,39 +357,28 @@ Invocation ParseAnd(int argc, char** argv, Invocation (*execute)(const Command&)
     std::ostringstream text;
     const int code = root.exit(help, text);
     Print(text.str());
-    return Done{code};
+    return code;
   } catch (const CLI::ParseError& error) {
-    return Done{ExplainParseError(root, error)};
+    return ExplainParseError(root, error);
   }
   if (root.get_subcommands().empty()) {
     Print(root.help());
-    return Done{kAsExpected};
+    return kAsExpected;
   }
   const std::string& name = root.get_subcommands().front()->get_name();
   const auto chosen = commands.find(name);
-  if (chosen == commands.end()) return Done{PrintPage(root, name, shell)};
-  if (const auto setting = BareSetting(*root.get_subcommands().front())) return Done{Complain(*setting, name + " ")};
+  if (chosen == commands.end()) return PrintPage(root, name, shell);
+  if (const auto setting = BareSetting(*root.get_subcommands().front())) return Complain(*setting, name + " ");
   if (!test.empty()) {
     if (!chosen->second.take_test()(test))
-      return Done{Complain("want a scenario or a command after --, not both", name + " ")};
+      return Complain("want a scenario or a command after --, not both", name + " ");
     scenarios::AllowPrograms(true);  // the user has typed it
   }
   const absl::Status complete = chosen->second.Complete();
-  if (!complete.ok()) return Done{Complain(std::string(complete.message()), name + " ")};
+  if (!complete.ok()) return Complain(std::string(complete.message()), name + " ");
   if (internal::has_unoptimised_protocol && (name == "fuzz" || name == "run" || name == "shrink"))
     std::fputs("note: this build is unoptimised; -DCMAKE_BUILD_TYPE=Release searches much faster\n", stderr);
-  return execute(chosen->second);
-}
-
-}  // namespace
-
-int RunCommandLine(int argc, char** argv) {
-  const auto run = [](const Command& command) { return Invocation(Done{command.Run()}); };
-  return std::get<Done>(ParseAnd(argc, argv, run)).exit_code;
-}
-
-Invocation ParseArguments(int argc, char** argv) {
-  return ParseAnd(argc, argv, [](const Command& command) { return command.ToInvocation(); });
+  return chosen->second.Run();
 }
 
 }  // namespace tools

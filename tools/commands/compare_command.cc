@@ -8,6 +8,8 @@
 // only its own parameters, to suit that network. Parameters given in --protocols override the drawn ones.
 //
 // Runs continue after a violation of an invariant. The violation is reported, and the whole history is checked.
+#include "tools/commands/compare_command.h"
+
 #include <algorithm>
 #include <filesystem>
 #include <optional>
@@ -23,9 +25,10 @@
 #include "scenarios/format/set.h"
 #include "scenarios/format/text.h"
 #include "tools/binding/registries.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/compare_programs.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/comparing/comparison.h"
 #include "tools/comparing/fair_timers.h"
 #include "tools/comparing/settled_history.h"
@@ -35,6 +38,7 @@
 #include "tools/pictures/page.h"
 #include "tools/pictures/service_chart.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/shell_words.h"
 #include "tools/views/comparison_report.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"

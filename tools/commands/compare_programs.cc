@@ -3,7 +3,8 @@
 #include <utility>
 #include <vector>
 
-#include "tools/commands.h"
+#include "tools/commands/compare_command.h"
+#include "tools/commands/printing.h"
 #include "tools/experiments/in_order.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"

@@ -2,7 +2,7 @@
 #pragma once
 
 #include "scenarios/format/load.h"
-#include "tools/options.h"
+#include "tools/commands/compare_command.h"
 
 namespace tools {
 

@@ -4,6 +4,8 @@
 // That check runs a scenario in child processes under perturbations that must not matter (surroundings.h). Their output
 // must be equal, byte for byte: verdict, counts, digest and ladder. If two differ, both are run again and saved, to
 // name the first event at which they diverge.
+#include "tools/commands/doctor_command.h"
+
 #include <sys/utsname.h>
 
 #include <bit>
@@ -25,9 +27,9 @@
 #include "scenarios/format/program_trust.h"
 #include "sim/programs/inside.h"
 #include "sim/programs/machine.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/perturbation.h"
+#include "tools/commands/printing.h"
 #include "tools/experiments/difference.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"

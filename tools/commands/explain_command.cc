@@ -1,18 +1,22 @@
 // explain: tells the story of a violation, a span, a trace or an event, or compares two events.
+#include "tools/commands/explain_command.h"
+
 #include <cstdio>
 
 #include "protocols/core/params.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
-#include "tools/commands.h"
 #include "tools/commands/baseline.h"
 #include "tools/commands/chosen_run.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/explaining/explanation.h"
 #include "tools/explaining/story.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/parting_text.h"
@@ -96,8 +100,6 @@ int ExplainBeside(const ExplainOptions& options, const ChosenRun& run) {
   return is_gone ? kUnexpected : kAsExpected;
 }
 
-}  // namespace
-
 int ExplainCommand(const ExplainOptions& options) {
   const absl::StatusOr<ChosenRun> run = LoadChosenRun(options.file, options.run);
   if (!run.ok()) return PrintErrors(run.status());
@@ -156,8 +158,6 @@ int ExplainCommand(const ExplainOptions& options) {
   if (!stopped && is_as_saved && violation && how.question.empty()) Print(Matters(options, *explanation));
   return code;
 }
-
-namespace {
 
 absl::Status ReadEvents(const std::vector<std::string>& typed, Question& question) {
   if (typed.size() > 2) return absl::InvalidArgumentError("--event: want one event or two");

@@ -9,7 +9,10 @@
 #include "scenarios/format/file.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/programs/export/disk_copy.h"
+#include "tools/support/shell_words.h"
 
 namespace tools {
 namespace {

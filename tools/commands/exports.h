@@ -1,16 +1,26 @@
 // Exports: --logs, --files and --pcap write the output, disks and packets of one run of programs.
 #pragma once
 
+#include <cstdint>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "sim/programs/capture.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
 #include "tools/programs/export/pcap.h"
 
 namespace tools {
+
+// The exports of a run of programs. An empty path: not wanted.
+struct ExportOptions {
+  std::string logs{};   // a folder
+  std::string files{};  // a folder
+  std::string pcap{};
+  std::optional<std::uint64_t> at_event{};  // none: at the end of the run
+};
 
 void AddExports(Command& command, ExportOptions& options);
 // As typed, each after a space. Empty: nothing is exported.

@@ -2,6 +2,8 @@
 //
 // The findings go to standard output and depend only on the run numbers. Speed and remaining time go to standard error
 // and stats.json.
+#include "tools/commands/fuzz_command.h"
+
 #include <chrono>
 #include <cstdio>
 #include <cstdlib>
@@ -14,9 +16,11 @@
 #include "scenarios/format/programs.h"
 #include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
 #include "tools/commands/perturbation.h"
+#include "tools/commands/printing.h"
+#include "tools/commands/run_command.h"
 #include "tools/experiments/casting.h"
 #include "tools/findings/packing.h"
 #include "tools/fuzzing/fuzz.h"
@@ -28,7 +32,9 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
+#include "tools/verdicts/campaign_verdict.h"
 #include "tools/verdicts/verdict.h"
 #include "tools/views/assertion_report.h"
 #include "tools/views/explain_text.h"
@@ -588,8 +594,6 @@ std::vector<TestCase> FuzzSession::TestCases() const {
   return cases;
 }
 
-}  // namespace
-
 int FuzzCommand(const FuzzOptions& given) {
   if (const absl::Status marked = AwaitNewResults(given.corpus, TypedScenarios(given)); !marked.ok())
     return PrintErrors(marked);
@@ -612,8 +616,6 @@ int FuzzCommand(const FuzzOptions& given) {
   if (!corpus.ok()) return PrintErrors(corpus.status());
   return FuzzSession(options, *std::move(plan), *std::move(corpus)).Run();
 }
-
-namespace {
 
 constexpr std::uint32_t kPermille = 1'000'000;  // in parts per billion
 

@@ -4,10 +4,12 @@
 #include <vector>
 
 #include "scenarios/format/file.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/import/import.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/shell_words.h"
 #include "tools/views/import_report.h"
 
 namespace tools {

@@ -1,6 +1,7 @@
 // list: prints the available protocols, faults, invariants and so on, one per line.
 #include <algorithm>
 #include <array>
+#include <string>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -17,12 +18,19 @@
 #include "tools/applicability/guarantees.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/registries.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/printing.h"
 #include "tools/support/exit_code.h"
+#include "tools/views/output_options.h"
 
 namespace tools {
 namespace {
+
+struct ListOptions {
+  std::string what;
+  OutputOptions output;
+  std::string path{};  // of a block, for the list of fields
+};
 
 constexpr std::string_view kListOfLists =
     "scenarios      the shipped scenarios; `list NAME` prints one to start from\n"
@@ -290,8 +298,6 @@ int ListOneEntry(const ListOptions& options) {
       scenarios::Printable(options.what) + "\"" + scenarios::DidYouMeanOneOf(options.what, known)));
 }
 
-}  // namespace
-
 int ListCommand(const ListOptions& options) {
   if (options.what.empty() && options.output.json)
     return PrintErrors(absl::InvalidArgumentError("--format json: name a list"));
@@ -317,8 +323,6 @@ int ListCommand(const ListOptions& options) {
   Print(options.output.json ? JsonOf(options.what, *items) : TextOf(*items, options.output.verbose));
   return items->empty() ? kInconclusive : kAsExpected;
 }
-
-namespace {
 
 void DescribeList(Command& command) {
   ListOptions& options = command.Runs(&ListCommand);

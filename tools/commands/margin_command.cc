@@ -14,7 +14,9 @@
 #include <utility>
 
 #include "scenarios/format/file.h"
-#include "tools/commands.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
+#include "tools/commands/run_command.h"
 #include "tools/comparing/margin.h"
 #include "tools/comparing/margin_reach.h"
 #include "tools/experiments/campaign.h"
@@ -23,6 +25,7 @@
 #include "tools/pictures/page.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/verdicts/verdict.h"
 #include "tools/views/campaign_text.h"
 #include "tools/views/margin_report.h"

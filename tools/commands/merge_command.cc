@@ -2,6 +2,8 @@
 // bytes as an unsharded campaign. Given a single corpus, the command only prints its results.
 //
 // It first asks what the folders hold: the latest campaign of each scenario, by one build, finished, with enough runs.
+#include "tools/commands/merge_command.h"
+
 #include <algorithm>
 #include <cstdio>
 #include <cstdlib>
@@ -16,14 +18,17 @@
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/test_command.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
+#include "tools/commands/run_command.h"
 #include "tools/fuzzing/changes_report.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_report.h"
 #include "tools/fuzzing/latest_campaigns.h"
 #include "tools/fuzzing/review_page.h"
 #include "tools/support/exit_code.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 #include "tools/verdicts/campaign_verdict.h"
 #include "tools/views/report_text.h"
@@ -381,8 +386,6 @@ absl::Status Publish(const std::vector<Review>& reviews, const MergeOptions& opt
   return scenarios::WriteFile(options.view, ReviewPage(reviews, sightings, pace, options.out, options.view, code));
 }
 
-}  // namespace
-
 int MergeCommand(const MergeOptions& options) {
   std::vector<std::string> inputs = options.in;
   inputs.insert(inputs.end(), {options.out, options.baseline});
@@ -413,8 +416,6 @@ int MergeCommand(const MergeOptions& options) {
   const absl::Status published = Publish(reviews, options, *std::move(sightings), code);
   return published.ok() ? code : PrintErrors(published);
 }
-
-namespace {
 
 void DescribeMerge(Command& command) {
   MergeOptions& options = command.Runs(&MergeCommand);

@@ -1,4 +1,6 @@
 // Outputs: checks the files that a command will write, before it does any work. scenarios::WriteFile writes them.
+#include "tools/commands/outputs.h"
+
 #include <unistd.h>
 
 #include <algorithm>
@@ -8,7 +10,6 @@
 
 #include "protocols/tracing/files/trace_files.h"
 #include "scenarios/format/text.h"
-#include "tools/commands.h"
 
 namespace tools {
 namespace {

@@ -1,4 +1,4 @@
-#include "tools/commands.h"
+#include "tools/commands/printing.h"
 
 #include <algorithm>
 #include <cstdio>

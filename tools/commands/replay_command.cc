@@ -5,21 +5,25 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdint>
 #include <cstdio>
 #include <filesystem>
 #include <map>
 #include <optional>
+#include <string>
 #include <thread>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
 #include "scenarios/format/seed_file.h"
-#include "tools/commands.h"
 #include "tools/commands/break_at.h"
 #include "tools/commands/command.h"
 #include "tools/commands/exports.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/experiments/difference.h"
 #include "tools/experiments/experiment.h"
 #include "tools/experiments/repeat.h"
@@ -30,17 +34,37 @@
 #include "tools/findings/packing.h"
 #include "tools/findings/program_changes.h"
 #include "tools/findings/replay.h"
+#include "tools/findings/replay_expect.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/debug_text.h"
 #include "tools/views/junit.h"
+#include "tools/views/output_options.h"
 #include "tools/views/replay_text.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
 namespace {
+
+struct ReplayOptions {
+  std::vector<std::string> paths;
+  ReplayExpect expect = ReplayExpect::kRecorded;
+  bool bisect = false;
+  std::string junit;
+  std::string recording;
+  OutputOptions output;
+  ExportOptions exports{};
+  std::optional<std::uint64_t> break_at{};  // an event
+  bool allow_empty = false;                 // a folder may be missing or have no seed file
+  std::uint64_t max_events = 200'000'000;   // for the runs that check the fix of one file
+  std::uint32_t jobs = 1;
+  std::string pack{};                       // to write; empty: none
+  std::vector<std::string> replacements{};  // of files in a pack
+  std::vector<std::string> sets{};
+};
 
 using Clock = std::chrono::steady_clock;
 
@@ -367,8 +391,6 @@ int ReplaySession::Interrupted(const std::vector<std::string>& files, std::size_
   return InterruptCode();
 }
 
-}  // namespace
-
 int ReplayCommand(const ReplayOptions& options) {
   const absl::StatusOr<std::vector<std::string>> files = SeedFiles(options.paths, options.allow_empty);
   std::vector<std::string> inputs = files.value_or(options.paths);
@@ -405,8 +427,6 @@ ReplayResult ReplayInTest(const std::string& file) {
   options.jobs = std::max(1U, std::thread::hardware_concurrency());
   return ReplaySession(options).RunInTest(file);
 }
-
-namespace {
 
 void DescribeReplay(Command& command) {
   ReplayOptions& options = command.Runs(&ReplayCommand);

@@ -5,6 +5,8 @@
 //
 // If no run is repeated for another reason, the beginning of the first one is, which costs almost nothing. So a
 // protocol that reads a real clock is detected even if it violates nothing.
+#include "tools/commands/run_command.h"
+
 #include <algorithm>
 #include <atomic>
 #include <chrono>
@@ -20,9 +22,10 @@
 #include "scenarios/format/test_command.h"
 #include "scenarios/format/text.h"
 #include "sim/programs/plan.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
 #include "tools/commands/exports.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/experiments/campaign.h"
 #include "tools/experiments/casting.h"
 #include "tools/experiments/confirmation.h"
@@ -37,6 +40,7 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 #include "tools/verdicts/campaign_verdict.h"
 #include "tools/verdicts/verdict.h"

@@ -1,13 +1,16 @@
 // shrink: reduces a seed file to the parts that its violation needs, and reports the effect of each remaining part.
+#include <cstdint>
 #include <cstdio>
 #include <filesystem>
+#include <string>
 
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
 #include "scenarios/format/seed_summary.h"
 #include "scenarios/format/stored_search.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/findings/packing.h"
 #include "tools/findings/program_changes.h"
 #include "tools/findings/recurrence.h"
@@ -15,14 +18,24 @@
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 #include "tools/views/explain_text.h"
 #include "tools/views/judgement_text.h"
+#include "tools/views/output_options.h"
 #include "tools/views/report_text.h"
 #include "tools/views/terminal.h"
 
 namespace tools {
 namespace {
+
+struct ShrinkCommandOptions {
+  std::string file;
+  std::string output_file;  // empty: beside `file`
+  std::uint32_t jobs = 1;
+  std::uint64_t max_events = 45'000'000;
+  OutputOptions output;
+};
 
 using scenarios::SeedFile;
 
@@ -55,8 +68,6 @@ std::string Text(const ShrinkOutcome& outcome, const std::string& output, const 
          CauseText(outcome.last.file, ablation) + rate_line + "wrote         " + ShellQuoted(output) +
          "\nreplay        " + Suggest("replay") + " " + ShellQuoted(output) + "\n";
 }
-
-}  // namespace
 
 int ShrinkCommand(const ShrinkCommandOptions& options) {
   const std::string output = options.output_file.empty() ? DefaultOutput(options.file) : options.output_file;
@@ -107,8 +118,6 @@ int ShrinkCommand(const ShrinkCommandOptions& options) {
                             : Text(*outcome, output, ablation, StyleOf(options.output.color)));
   return StopRequested() ? InterruptCode() : kAsExpected;
 }
-
-namespace {
 
 void DescribeShrink(Command& command) {
   ShrinkCommandOptions& options = command.Runs(&ShrinkCommand);

@@ -1,11 +1,18 @@
-#include "tools/commands/size_command.h"
-
+// size: answers an operator's questions about Collector configurations, or about a scenario's tiers.
 #include <algorithm>
+#include <cstdint>
 #include <cstdio>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/file.h"
-#include "tools/commands.h"
+#include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
+#include "tools/import/import.h"
+#include "tools/sizing/answers.h"
 #include "tools/sizing/answers_report.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
@@ -16,7 +23,20 @@ namespace {
 
 constexpr std::uint64_t kMostAnswerSeeds = 1000;
 
-bool NamesConfigurations(const SweepOptions& options) {
+struct SizeOptions {
+  ImportOptions input;             // its files are configurations, or one scenario
+  std::optional<SeedRange> seeds;  // none: the default
+  std::uint32_t jobs = 1;
+  std::vector<std::string> sets;
+  OutputOptions output;
+  sizing::Questionnaire questionnaire;
+  std::uint64_t downtime = 0;  // seconds; 0: the default
+  std::string save;
+
+  [[nodiscard]] const std::string& scenario() const { return input.files.front(); }
+};
+
+bool NamesConfigurations(const SizeOptions& options) {
   return options.input.files.size() > 1 || IsYamlName(options.scenario());
 }
 
@@ -31,11 +51,7 @@ Command::Reader WholeSecondsReader(std::uint64_t& seconds, std::chrono::hours mo
   };
 }
 
-absl::Status CheckAnswerOptions(const SweepOptions& options) {
-  if (!options.vary.empty() || !options.traces.empty()) {
-    return absl::InvalidArgumentError("--vary and --traces are for the table of one scenario, not for answers; `" +
-                                      ProgramName() + " import` writes a scenario");
-  }
+absl::Status CheckAnswerOptions(const SizeOptions& options) {
   if (options.seeds && options.seeds->last - options.seeds->first >= kMostAnswerSeeds)
     return absl::InvalidArgumentError(absl::StrCat("--seeds: want at most ", kMostAnswerSeeds, " seeds for answers"));
   if (options.questionnaire.peak > sizing::kHighestRate)
@@ -58,7 +74,7 @@ sizing::Gap GapOf(const ImportNote& note) {
   return gap;
 }
 
-absl::Status ReadConfigurations(const SweepOptions& options, sizing::Subject& subject) {
+absl::Status ReadConfigurations(const SizeOptions& options, sizing::Subject& subject) {
   absl::StatusOr<Imported> imported = Import(options.input);
   if (!imported.ok()) return imported.status();
   auto loaded = scenarios::ParseScenario(imported->scenario, {"imported", "the imported scenario", ""}, options.sets);
@@ -80,7 +96,7 @@ absl::Status ReadConfigurations(const SweepOptions& options, sizing::Subject& su
   return absl::OkStatus();
 }
 
-absl::Status ReadScenarioWithTiers(const SweepOptions& options, sizing::Subject& subject) {
+absl::Status ReadScenarioWithTiers(const SizeOptions& options, sizing::Subject& subject) {
   std::vector<std::string> sets;
   if (options.input.rate) {
     sets = {"traces.source=", "traces.speed=", "traces.generated.every=",
@@ -93,7 +109,7 @@ absl::Status ReadScenarioWithTiers(const SweepOptions& options, sizing::Subject&
   return absl::OkStatus();
 }
 
-absl::Status ReadSubject(const SweepOptions& options, sizing::Subject& subject) {
+absl::Status ReadSubject(const SizeOptions& options, sizing::Subject& subject) {
   const auto read = NamesConfigurations(options) ? ReadConfigurations : ReadScenarioWithTiers;
   if (absl::Status status = read(options, subject); !status.ok()) return status;
   const std::string name = scenarios::Printable(subject.scenario.plan.name);
@@ -111,13 +127,9 @@ absl::Status ReadSubject(const SweepOptions& options, sizing::Subject& subject) 
   return CheckOutputs({{"--save", options.save}}, subject.imported ? subject.imported->files : experiment->inputs);
 }
 
-}  // namespace
-
-void AddSizeOptions(Command& command, SweepOptions& options, bool are_shown) {
+void AddQuestions(Command& command, SizeOptions& options) {
   sizing::Questionnaire& questions = options.questionnaire;
-  command.Group("");
-  command.Add("--answers", options.answers, "print the answers for a scenario");
-  command.Group(are_shown ? "Questions and requirements" : "");
+  command.Group("Questions and requirements");
   command.Add("--ask", questions.asked, "answer only these questions (default: all)")
       .SplitAt(',')
       .OneOf({sizing::kQuestionNames.begin(), sizing::kQuestionNames.end()});
@@ -136,17 +148,12 @@ void AddSizeOptions(Command& command, SweepOptions& options, bool are_shown) {
                       return spans.status();
                     });
   command.Add("--save FILE", options.save, "write a scenario whose variants are the runs of the answers");
-  command.Group(are_shown ? "Load and deployment" : "");
+  command.Group("Load and deployment");
   AddImportOptions(command, options.input);
-  command.Then([&options] {
-    options.answers |= NamesConfigurations(options) || options.questionnaire != sizing::Questionnaire{} ||
-                       options.downtime != 0 || !options.save.empty() ||
-                       options.input != ImportOptions{options.input.files};
-    return options.answers ? CheckAnswerOptions(options) : absl::OkStatus();
-  });
+  command.Then([&options] { return CheckAnswerOptions(options); });
 }
 
-int SizeCommand(const SweepOptions& options) {
+int SizeCommand(const SizeOptions& options) {
   sizing::Subject subject;
   subject.saved = options.save;
   subject.options.jobs = options.jobs;
@@ -184,11 +191,8 @@ int SizeCommand(const SweepOptions& options) {
   return InterruptCode();
 }
 
-namespace {
-
 void DescribeSize(Command& command) {
-  SweepOptions& options = command.Runs(&SizeCommand);
-  options.answers = true;
+  SizeOptions& options = command.Runs(&SizeCommand);
   command
       .Add("FILE", options.input.files,
            "Collector configurations, manifests or Helm values; or one scenario with tiers")
@@ -196,7 +200,7 @@ void DescribeSize(Command& command) {
   command.AddSeeds(options.seeds, "run the seeds A..B (default: 1..3)");
   command.AddJobs(options.jobs);
   command.AddSets(options.sets);
-  AddSizeOptions(command, options, true);
+  AddQuestions(command, options);
   command.AddOutput(options.output, "print whole paths, and the option for each assumption");
   command.SetFooter(
       "The answers give the losses of an outage, a peak, a restart or a crash, and the key that fixes each.\n"

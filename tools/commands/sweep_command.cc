@@ -11,14 +11,15 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/params.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
-#include "tools/commands/size_command.h"
+#include "tools/commands/printing.h"
 #include "tools/comparing/margin.h"
 #include "tools/comparing/margin_reach.h"
 #include "tools/experiments/campaign.h"
+#include "tools/import/import.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
+#include "tools/support/shell_words.h"
 #include "tools/tallies/tier_tally.h"
 #include "tools/verdicts/verdict.h"
 #include "tools/views/campaign_text.h"
@@ -27,6 +28,16 @@
 
 namespace tools {
 namespace {
+
+struct SweepOptions {
+  std::string scenario;
+  std::string vary;                // PATH=A,B,C or PATH=LO..HI; empty: the scenario's variants
+  std::optional<SeedRange> seeds;  // none: the scenario's own
+  std::uint32_t jobs = 1;
+  std::vector<std::string> sets;
+  std::string traces;
+  OutputOptions output;
+};
 
 struct SweepPoint {
   std::string name;
@@ -68,10 +79,10 @@ class SweepPoints {
 
  private:
   void AddVariants() {
-    Add("as written", options_.scenario(), options_.sets);
+    Add("as written", options_.scenario, options_.sets);
     if (!status_.ok() || !points_.front().experiment.scenario.origin.variant.empty()) return;
     for (const std::string& variant : std::vector(points_.front().experiment.scenario.variants)) {
-      Add(variant, absl::StrCat(options_.scenario(), ":", variant), options_.sets);
+      Add(variant, absl::StrCat(options_.scenario, ":", variant), options_.sets);
     }
   }
 
@@ -86,7 +97,7 @@ class SweepPoints {
       sets.push_back(options_.vary.substr(0, options_.vary.find('=') + 1) + value);
       const std::optional<core::Duration> storm = StormFor(value);
       if (storm) sets.push_back("run.duration=" + core::FormatDuration(*storm));
-      Add(value.empty() ? "default" : value, options_.scenario(), sets);
+      Add(value.empty() ? "default" : value, options_.scenario, sets);
       if (status_.ok()) points_.back().storm = storm;
     }
   }
@@ -98,7 +109,7 @@ class SweepPoints {
     const std::size_t dots = value.rfind("..");
     const auto time = core::ParseDuration(dots == std::string::npos ? value : value.substr(dots + 2));
     if (!fault || !time.ok() || *time >= kLongestStorm) return std::nullopt;
-    const auto loaded = Load(options_.scenario(), options_.sets, options_.traces);
+    const auto loaded = Load(options_.scenario, options_.sets, options_.traces);
     if (!loaded.ok() || fault->place >= loaded->plan.faults.size()) return std::nullopt;
     const sim::Plan& plan = loaded->plan;
     if (!fault->StormFor(plan, *time)) return std::nullopt;
@@ -160,7 +171,10 @@ void PrintSweep(const SweepOptions& options, const std::string& scenario, SeedRa
 }
 
 int SweepCommand(const SweepOptions& options) {
-  if (options.answers) return SizeCommand(options);
+  if (IsYamlName(options.scenario)) {
+    return PrintErrors(absl::InvalidArgumentError("want a scenario; `" + ProgramName() +
+                                                  " size` and `import` read Collector configurations"));
+  }
   const auto points = SweepPoints(options).Make();
   if (!points.ok()) return PrintErrors(points.status());
   PrintLeftOut(points->front().experiment);
@@ -205,7 +219,7 @@ int SweepCommand(const SweepOptions& options) {
 
 void DescribeSweep(Command& command) {
   SweepOptions& options = command.Runs(&SweepCommand);
-  command.Add("SCENARIO", options.input.files, "a file, or a name from `faultline list scenarios`").Required();
+  command.Add("SCENARIO", options.scenario, "a file, or a name from `faultline list scenarios`").Required();
   command.Add("--vary PATH=VALUES", options.vary,
               "a column for each of the values A,B,C or LO..HI (default: for each variant)");
   command.AddSeeds(options.seeds, "run the seeds A..B (default: the scenario's)");
@@ -214,11 +228,9 @@ void DescribeSweep(Command& command) {
   command.Add("--traces PATH", options.traces, "use these recorded traces instead: a file or a folder");
   command.AddAllowPrograms();
   command.AddOutput(options.output, "print every row, also those that do not differ");
-  AddSizeOptions(command, options, false);
   command.SetFooter(
       "Every column sums the runs of the same seeds. Runs continue after a violation.\n"
       "The table has the figures that differ. A run is lengthened if a varied fault would outlast it.\n"
-      "With Collector configurations, or with an option of `size`, it acts as `size`.\n"
       "Exit status: 0 all runs reached their end, even with violations; 2 some were cut short or left spans in "
       "flight.\n"
       "Examples:\n"

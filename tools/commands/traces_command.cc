@@ -5,8 +5,8 @@
 
 #include "protocols/core/params.h"
 #include "protocols/tracing/files/trace_files.h"
-#include "tools/commands.h"
 #include "tools/commands/command.h"
+#include "tools/commands/printing.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/audit_report.h"
 

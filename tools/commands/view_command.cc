@@ -7,9 +7,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/file.h"
-#include "tools/commands.h"
 #include "tools/commands/chosen_run.h"
 #include "tools/commands/command.h"
+#include "tools/commands/outputs.h"
+#include "tools/commands/printing.h"
 #include "tools/explaining/story.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/pictures/exports.h"

@@ -13,7 +13,6 @@
 #include "tools/experiments/casting.h"
 #include "tools/experiments/exploring.h"
 #include "tools/experiments/repeat.h"
-#include "tools/options.h"
 #include "tools/properties/drawn_run.h"
 #include "tools/shrinking/shrinker.h"
 #include "tools/support/build_info.h"

@@ -20,6 +20,9 @@
 
 namespace tools {
 
+// The default share of a scenario's runs that may be undecided, in parts per billion.
+inline constexpr std::uint32_t kUsualMaxUndecided = 20'000'000;
+
 // One reason why a campaign does not hold, other than a failed run.
 struct CampaignDoubt {
   enum class Kind : std::uint8_t { kExhausted, kTooManyUndecided, kUntested, kUnmet, kHopeless, kTooManyAsTyped };

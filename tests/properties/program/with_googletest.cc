@@ -9,7 +9,7 @@
 #include "absl/strings/str_split.h"
 #include "gtest/gtest.h"
 #include "rapidcheck/gtest.h"
-#include "tools/options.h"
+#include "tools/commands/command_line.h"
 #include "tools/rapidcheck.h"
 
 namespace {

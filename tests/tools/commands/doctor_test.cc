@@ -10,7 +10,7 @@
 #include "scenarios/format/file.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
-#include "tools/commands.h"
+#include "tools/commands/doctor_command.h"
 #include "tools/commands/perturbation.h"
 #include "tools/support/exit_code.h"
 

@@ -49,7 +49,7 @@ TEST(Size, IsStillAcceptedBySweep) {
       " " FAULTLINE_SOURCE_DIR "/docs/examples/collector/*.yaml --rate 100 --ask steady --seed 1";
   const std::string answers = here.Exits(0, "size" + arguments);
   EXPECT_THAT(answers, HasSubstr("no loss"));
-  EXPECT_EQ(here.Exits(0, "sweep" + arguments), answers);
+  EXPECT_THAT(here.Exits(3, "sweep gateway.yaml"), HasSubstr("size` and `import` read"));
   EXPECT_THAT(here.Exits(0, "sweep --help"), Not(HasSubstr("--survives")));
 }
 

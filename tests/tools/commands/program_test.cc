@@ -13,7 +13,7 @@
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
-#include "tools/options.h"
+#include "tools/support/shell_words.h"
 
 namespace tools::program_test {
 namespace {

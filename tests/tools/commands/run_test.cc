@@ -10,7 +10,7 @@
 #include "tests/harness/golden.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
-#include "tools/commands.h"
+#include "tools/commands/run_command.h"
 #include "tools/experiments/campaign.h"
 #include "tools/support/exit_code.h"
 #include "tools/verdicts/verdict.h"

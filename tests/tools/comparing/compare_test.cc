@@ -17,7 +17,7 @@
 #include "tests/harness/regex.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/binding/catalog.h"
-#include "tools/commands.h"
+#include "tools/commands/compare_command.h"
 #include "tools/experiments/experiment.h"
 #include "tools/support/exit_code.h"
 

@@ -14,7 +14,7 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/comparing/lease_node.h"
 #include "tools/bind.h"
-#include "tools/commands.h"
+#include "tools/commands/run_command.h"
 #include "tools/support/exit_code.h"
 
 namespace tools::lease_test {

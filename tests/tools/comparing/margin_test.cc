@@ -16,7 +16,7 @@
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/bind.h"
-#include "tools/commands.h"
+#include "tools/commands/run_command.h"
 #include "tools/support/exit_code.h"
 #include "tools/views/margin_report.h"
 

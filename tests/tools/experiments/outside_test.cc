@@ -9,7 +9,7 @@
 #include "scenarios/format/file.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/bind.h"
-#include "tools/commands.h"
+#include "tools/commands/run_command.h"
 #include "tools/support/exit_code.h"
 
 namespace outside {

@@ -20,8 +20,8 @@
 #include "tests/harness/saved.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
+#include "tools/commands/fuzz_command.h"
 #include "tools/fuzzing/fuzz_report.h"
-#include "tools/options.h"
 #include "tools/support/exit_code.h"
 
 namespace tools::fuzz_test {

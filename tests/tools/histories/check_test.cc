@@ -14,7 +14,6 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/paths.h"
 #include "tools/histories/history_file.h"
-#include "tools/options.h"
 #include "tools/views/judgement_json.h"
 #include "tools/views/judgement_text.h"
 

@@ -11,7 +11,6 @@
 #include "scenarios/format/seed_file.h"
 #include "tests/tools/found.h"
 #include "tools/binding/catalog.h"
-#include "tools/commands.h"
 #include "tools/experiments/experiment.h"
 #include "tools/shrinking/finding.h"
 #include "tools/shrinking/reduce_tiers.h"

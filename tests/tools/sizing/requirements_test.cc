@@ -1,4 +1,4 @@
-// `sweep` says "met" only if it has simulated everything that could lose spans.
+// `size` says "met" only if it has simulated everything that could lose spans.
 #include <algorithm>
 #include <filesystem>
 #include <string>
@@ -17,8 +17,8 @@ using testing::Not;
 class Requirements : public testing::Test, public harness::Workspace {
  protected:
   // sizing_evidence_test.cc tests the margins of a requirement that is met.
-  std::string Sweep(int code, const std::string& files, const std::string& options) const {
-    std::string command = "sweep";
+  std::string Size(int code, const std::string& files, const std::string& options) const {
+    std::string command = "size";
     for (std::size_t begin = 0, end = 0; begin < files.size(); begin = end + 1) {
       end = std::min(files.find(' ', begin), files.size());
       command += " " + Field("collectors/" + files.substr(begin, end - begin));
@@ -40,37 +40,37 @@ constexpr const char* kOutage = "--rate 50 --survives 1m";
 
 TEST_F(Requirements, EachVerdictIsPrintedBeforeTheAnswers) {
   const std::string options = std::string(kOutage) + " --lossless kill --budget 0";
-  EXPECT_THAT(Sweep(1, "one.yaml", options), testing::ContainsRegex("^decided: met: backend outage of 1m without loss\n"
-                                                                    "decided: NOT MET: kill without loss\n.*no fault"));
-  EXPECT_THAT(Sweep(1, "one.yaml", options + " --quiet"), Not(HasSubstr("decided:")));
+  EXPECT_THAT(Size(1, "one.yaml", options), testing::ContainsRegex("^decided: met: backend outage of 1m without loss\n"
+                                                                   "decided: NOT MET: kill without loss\n.*no fault"));
+  EXPECT_THAT(Size(1, "one.yaml", options + " --quiet"), Not(HasSubstr("decided:")));
 }
 
 TEST_F(Requirements, AnEarlyVerdictSaysIfThePipelineFailsWithoutAFault) {
-  EXPECT_THAT(Sweep(1, "one.yaml", "--rate 200 --backend-latency 20s --lossless kill --budget 0"),
+  EXPECT_THAT(Size(1, "one.yaml", "--rate 200 --backend-latency 20s --lossless kill --budget 0"),
               testing::ContainsRegex("^decided: NOT MET: kill without loss; [^\n]* even without a fault\n"));
 }
 
 TEST_F(Requirements, ACrashHitsANodeThatCarriesSpans) {
   for (const std::string event : {"kill", "power"})
-    EXPECT_THAT(Sweep(1, "one.yaml", "--rate 200 --applications 1 --lossless " + event), HasSubstr("NOT MET"));
+    EXPECT_THAT(Size(1, "one.yaml", "--rate 200 --applications 1 --lossless " + event), HasSubstr("NOT MET"));
 }
 
 TEST_F(Requirements, EveryExporterIsSimulated) {
-  EXPECT_THAT(Sweep(1, "two.yaml", kOutage), AllOf(HasSubstr("2 backends"), HasSubstr("exporters.otlp/old.")));
-  Sweep(0, "two.yaml", kSteady);
-  Sweep(0, "two.yaml", std::string(kOutage) + " --exporter otlp/new");
-  Sweep(1, "two.yaml", std::string(kOutage) + " --exporter otlp/old");
-  EXPECT_THAT(Sweep(1, "two-backends.yaml", kOutage), HasSubstr("otlp/vendor.retry_on_failure.enabled: true"));
+  EXPECT_THAT(Size(1, "two.yaml", kOutage), AllOf(HasSubstr("2 backends"), HasSubstr("exporters.otlp/old.")));
+  Size(0, "two.yaml", kSteady);
+  Size(0, "two.yaml", std::string(kOutage) + " --exporter otlp/new");
+  Size(1, "two.yaml", std::string(kOutage) + " --exporter otlp/old");
+  EXPECT_THAT(Size(1, "two-backends.yaml", kOutage), HasSubstr("otlp/vendor.retry_on_failure.enabled: true"));
 }
 
 TEST_F(Requirements, ARouteThatIsLeftOutIsNamed) {
   Edit("two-backends.yaml", "[otlp/own, otlp/vendor]}",
        "[otlp/own]}\n    traces/2: {receivers: [otlp], exporters: [otlp/vendor]}");
-  const std::string command = std::string("sweep two-backends.yaml --seed 1 --ask steady ") + kOutage;
+  const std::string command = std::string("size two-backends.yaml --seed 1 --ask steady ") + kOutage;
   EXPECT_THAT(Exits(2, command + " --quiet"),
               HasSubstr("without loss\n  not modelled: two-backends.yaml:15: service.pipelines.traces/2"));
   EXPECT_THAT(Exits(2, command + " --format json"), HasSubstr(R"("verdict":"inconclusive","not_modelled":[)"));
-  EXPECT_THAT(Sweep(2, "balancer.yaml", "--rate 50 --lossless restart --downtime 2s"),
+  EXPECT_THAT(Size(2, "balancer.yaml", "--rate 50 --lossless restart --downtime 2s"),
               HasSubstr("describes its members"));
   Edit("zipkin.yaml", "[zipkin]}", "[datadog]}\nexporters::datadog: {retry_on_failure: {enabled: false}}");
   for (const std::string requirement : {kSteady, kOutage})
@@ -79,19 +79,19 @@ TEST_F(Requirements, ARouteThatIsLeftOutIsNamed) {
 
 TEST_F(Requirements, ACureIsOfferedOnlyIfTheEditedFilesWouldPass) {
   Edit("two-backends.yaml", "  batch:", "  batch: {metadata_keys: [tenant]}");
-  EXPECT_THAT(Exits(1, std::string("sweep two-backends.yaml --seed 1 --ask steady ") + kOutage),
+  EXPECT_THAT(Exits(1, std::string("size two-backends.yaml --seed 1 --ask steady ") + kOutage),
               HasSubstr("none, since a part that is not modelled could still lose spans"));
 }
 
 TEST_F(Requirements, ArgumentsOverrideTheConfiguration) {
-  EXPECT_THAT(Sweep(1, "arguments.yaml", kOutage), HasSubstr("enabled: true  # change the --set in spec.args.set"));
+  EXPECT_THAT(Size(1, "arguments.yaml", kOutage), HasSubstr("enabled: true  # change the --set in spec.args.set"));
   Edit("arguments.yaml", "enabled=false", "enabled=$(RETRY)");
-  EXPECT_THAT(Exits(2, std::string("sweep arguments.yaml --seed 1 --ask steady ") + kOutage),
+  EXPECT_THAT(Exits(2, std::string("size arguments.yaml --seed 1 --ask steady ") + kOutage),
               HasSubstr("spec.args.set"));
 }
 
 TEST_F(Requirements, QueuebatchIsABatcher) {
-  const std::string command = "sweep a.yaml --seed 1 --rate 200 --replicas 1 --ask outage --survives 20s --budget 0";
+  const std::string command = "size a.yaml --seed 1 --rate 200 --replicas 1 --ask outage --survives 20s --budget 0";
   for (const std::string processors : {"tail_sampling", "tail_sampling, queuebatch"}) {
     Write("a.yaml", R"(
 receivers: {otlp: {protocols: {grpc: }}}
@@ -104,13 +104,13 @@ service: {pipelines: {traces: {receivers: [otlp], exporters: [otlp], processors:
 }
 
 TEST_F(Requirements, EachLinkMustBeAbleToConnect) {
-  Sweep(0, "agent.yaml gateway.yaml", kSteady);
-  EXPECT_THAT(Sweep(2, "agent-tls.yaml gateway.yaml", kSteady), HasSubstr("the exporter uses TLS"));
-  EXPECT_THAT(Sweep(2, "agent-port.yaml gateway.yaml", kSteady), HasSubstr("has that port"));
-  EXPECT_THAT(Sweep(2, "agent.yaml loopback/gateway.yaml", kSteady), HasSubstr("localhost only"));
+  Size(0, "agent.yaml gateway.yaml", kSteady);
+  EXPECT_THAT(Size(2, "agent-tls.yaml gateway.yaml", kSteady), HasSubstr("the exporter uses TLS"));
+  EXPECT_THAT(Size(2, "agent-port.yaml gateway.yaml", kSteady), HasSubstr("has that port"));
+  EXPECT_THAT(Size(2, "agent.yaml loopback/gateway.yaml", kSteady), HasSubstr("localhost only"));
   Edit("gateway.yaml", "0.0.0.0:4317", "0.0.0.0:4317, tls: {cert_file: c, key_file: k}");
   const auto before_tls = [&](int code, const std::string& agent) {
-    return Exits(code, "sweep " + Field("collectors/" + agent) + " gateway.yaml --seed 1 --ask steady " + kSteady);
+    return Exits(code, "size " + Field("collectors/" + agent) + " gateway.yaml --seed 1 --ask steady " + kSteady);
   };
   EXPECT_THAT(before_tls(2, "agent.yaml"), HasSubstr("the receiver uses TLS"));
   before_tls(0, "agent-tls.yaml");
@@ -122,8 +122,7 @@ TEST_F(Requirements, TheQueuesDirectoryMustOutlastTheEvent) {
     std::string result;
     for (const std::string event : {"restart", "kill", "power"})
       result += std::to_string(
-          Faultline("sweep pod.yaml --rate 50 --seed 1 --ask steady --downtime 2s --budget 0 --lossless " + event)
-              .code);
+          Faultline("size pod.yaml --rate 50 --seed 1 --ask steady --downtime 2s --budget 0 --lossless " + event).code);
     return result;
   };
   const std::string volume = "emptyDir: {medium: Memory}";
@@ -134,8 +133,8 @@ TEST_F(Requirements, TheQueuesDirectoryMustOutlastTheEvent) {
 }
 
 TEST_F(Requirements, AFailoverIsSimulated) {
-  Sweep(0, "failover.yaml", "--rate 50 --survives 10m");
-  const std::string command = "sweep failover.yaml --seed 1 --ask steady --rate 50 ";
+  Size(0, "failover.yaml", "--rate 50 --survives 10m");
+  const std::string command = "size failover.yaml --seed 1 --ask steady --rate 50 ";
   Edit("failover.yaml", "sending_queue: {enabled: false}\n    retry_on_failure: {enabled: false}", "");
   EXPECT_THAT(Exits(1, command + "--survives 10m"), HasSubstr("otlp/main.sending_queue.enabled: false"));
   Edit("failover.yaml", "otlp/spare: {", "otlp/spare: {sending_queue: {sizer: bytes, queue_size: 10}, ");
@@ -144,32 +143,32 @@ TEST_F(Requirements, AFailoverIsSimulated) {
 
 TEST_F(Requirements, NoCureBreaksAFailoverThatIsNotModelled) {
   Edit("failover.yaml", "failover: {", "failover: {sending_queue: {}, ");
-  EXPECT_THAT(Exits(2, std::string("sweep failover.yaml --seed 1 --ask steady ") + kOutage),
+  EXPECT_THAT(Exits(2, std::string("size failover.yaml --seed 1 --ask steady ") + kOutage),
               AllOf(HasSubstr("connectors.failover"), Not(HasSubstr("enabled: true"))));
 }
 
 TEST_F(Requirements, ARollingUpdateFollowsTheManifest) {
-  Sweep(0, "three-replicas.yaml", "--lossless restart");
-  Sweep(0, "three-replicas.yaml", "--lossless restart --replicas 1");
-  Sweep(1, "three-replicas.yaml", "--lossless restart --kind host");
+  Size(0, "three-replicas.yaml", "--lossless restart");
+  Size(0, "three-replicas.yaml", "--lossless restart --replicas 1");
+  Size(1, "three-replicas.yaml", "--lossless restart --kind host");
   for (const std::string strategy : {"{type: Recreate}", "{rollingUpdate: {maxUnavailable: 100%}}",
                                      "{rollingUpdate: {maxSurge: 0, maxUnavailable: 1}}"}) {
     Edit("three-replicas.yaml", "replicas: 3", "replicas: 3\n  deploymentUpdateStrategy: " + strategy);
-    const std::string command = "sweep three-replicas.yaml --seed 1 --ask steady --lossless restart --budget 0";
+    const std::string command = "size three-replicas.yaml --seed 1 --ask steady --lossless restart --budget 0";
     Exits(strategy.find("maxSurge") == std::string::npos ? 1 : 0, command);
     Exits(1, command + " --replicas 1");
   }
 }
 
 TEST_F(Requirements, ACureRemovesEveryBatchProcessor) {
-  EXPECT_THAT(Sweep(1, "batches.yaml", "--rate 50 --lossless kill --downtime 2s"),
+  EXPECT_THAT(Size(1, "batches.yaml", "--rate 50 --lossless kill --downtime 2s"),
               HasSubstr("processors.batch/b: remove it  # also remove processors.batch/a"));
 }
 
 TEST_F(Requirements, AKeyMayBeAPath) {
   Edit("one.yaml", "service:", "exporters::otlp::retry_on_failure::enabled: false\nservice:");
-  Sweep(0, "one.yaml", kOutage);
-  Exits(1, std::string("sweep one.yaml --seed 1 --ask steady ") + kOutage);
+  Size(0, "one.yaml", kOutage);
+  Exits(1, std::string("size one.yaml --seed 1 --ask steady ") + kOutage);
 }
 
 TEST_F(Requirements, ACrashWaitsForARareExport) {
@@ -178,19 +177,19 @@ TEST_F(Requirements, ACrashWaitsForARareExport) {
 }
 
 TEST_F(Requirements, ASpanMustFitIntoABatchOfBytes) {
-  EXPECT_THAT(Sweep(1, "byte-batches.yaml", "--rate 100 --span-size 2000 --lossless steady"),
+  EXPECT_THAT(Size(1, "byte-batches.yaml", "--rate 100 --span-size 2000 --lossless steady"),
               AllOf(HasSubstr("too_large"), HasSubstr("sending_queue.batch.max_size: 1024")));
-  Sweep(0, "byte-batches.yaml", "--rate 100 --span-size 900 --lossless steady");
+  Size(0, "byte-batches.yaml", "--rate 100 --span-size 900 --lossless steady");
 }
 
 TEST_F(Requirements, ARequestMustFitIntoAMessageOfKafka) {
-  Sweep(0, "kafka.yaml", kSteady);
-  EXPECT_THAT(Sweep(1, "kafka.yaml", std::string(kSteady) + " --span-size 10000"), HasSubstr("too_large"));
+  Size(0, "kafka.yaml", kSteady);
+  EXPECT_THAT(Size(1, "kafka.yaml", std::string(kSteady) + " --span-size 10000"), HasSubstr("too_large"));
 }
 
 TEST_F(Requirements, AHeadSamplerRelievesTheQueue) {
   const std::string command = "size head-sampler.yaml --seed 1 --ask steady --rate 400 --survives 1m --budget 0";
-  Sweep(0, "head-sampler.yaml", "--rate 400 --survives 1m");
+  Size(0, "head-sampler.yaml", "--rate 400 --survives 1m");
   Edit("head-sampler.yaml", "percentage: 5", "percentage: 90");
   Exits(1, command);
   Edit("head-sampler.yaml", "percentage: 5", "percentage: 0");
@@ -208,8 +207,8 @@ TEST_F(Requirements, AFilterOfUnknownShareExcusesOnlyALackOfCapacity) {
 }
 
 TEST_F(Requirements, OtherExportersHaveTheirOwnDefaults) {
-  Sweep(0, "zipkin.yaml", kOutage);
-  Sweep(1, "zipkin.yaml", std::string(kSteady) + " --backend-latency 6s --budget 0");  // its timeout is 5 s
+  Size(0, "zipkin.yaml", kOutage);
+  Size(1, "zipkin.yaml", std::string(kSteady) + " --backend-latency 6s --budget 0");  // its timeout is 5 s
   Edit("zipkin.yaml", "[zipkin]}", "[jaeger_thrift]}\nexporters::jaeger_thrift: {}");
   EXPECT_THAT(Exits(1, std::string("size zipkin.yaml --seed 1 --ask steady ") + kOutage),
               Not(HasSubstr("enabled: true")));
@@ -219,7 +218,7 @@ TEST_F(Requirements, OtherExportersHaveTheirOwnDefaults) {
 
 TEST_F(Requirements, TheKnownPartOfADirectoryFindsItsVolume) {
   const std::string options = "--rate 50 --downtime 2s --lossless power";
-  EXPECT_THAT(Sweep(2, "small-volume.yaml", options), HasSubstr("the volume queue is in memory"));
+  EXPECT_THAT(Size(2, "small-volume.yaml", options), HasSubstr("the volume queue is in memory"));
   Edit("small-volume.yaml", "{medium: Memory, sizeLimit: 1Mi}", "{}");
   Exits(0, "size small-volume.yaml --seed 1 --ask steady --budget 0 " + options);
   Edit("small-volume.yaml", "${env:ROOT:-/queue}", "${env:ROOT}/queue");
@@ -229,9 +228,8 @@ TEST_F(Requirements, TheKnownPartOfADirectoryFindsItsVolume) {
 TEST_F(Requirements, AVolumeMustBeWritableAndLargeEnough) {
   const std::string options = "--rate 50 --downtime 2s --env POD=a ",
                     edited = "size small-volume.yaml --seed 1 --ask steady --budget 0 " + options;
-  EXPECT_THAT(Sweep(1, "small-volume.yaml", options + "--survives 2m"),
-              HasSubstr("volumes[1].emptyDir.sizeLimit: 1Mi"));
-  EXPECT_THAT(Sweep(2, "small-volume.yaml", options + "--env ROOT=/conf --lossless power"),
+  EXPECT_THAT(Size(1, "small-volume.yaml", options + "--survives 2m"), HasSubstr("volumes[1].emptyDir.sizeLimit: 1Mi"));
+  EXPECT_THAT(Size(2, "small-volume.yaml", options + "--env ROOT=/conf --lossless power"),
               HasSubstr("the volume conf is read-only"));
   Edit("small-volume.yaml", "mountPath: /queue", "mountPath: /queue, readOnly: true");
   EXPECT_THAT(Exits(2, edited + "--lossless steady"), HasSubstr("the volume queue is read-only"));
@@ -249,8 +247,8 @@ TEST_F(Requirements, AServiceSendsOnlyToReadyPods) {
 }
 
 TEST_F(Requirements, ARoundRobinDividesTheLoad) {
-  Sweep(0, "halves.yaml", "--replicas 1 --rate 100 --survives 30s");
-  Sweep(1, "halves.yaml", "--replicas 1 --rate 200 --survives 30s --budget 0");
+  Size(0, "halves.yaml", "--replicas 1 --rate 100 --survives 30s");
+  Size(1, "halves.yaml", "--replicas 1 --rate 200 --survives 30s --budget 0");
 }
 
 TEST_F(Requirements, ARoundRobinMayLeadNowhere) {

@@ -1,4 +1,4 @@
-// The answers of `sweep`, as an operator gets them: read a cure, write it into the YAML, and ask again.
+// The answers of `size`, as an operator gets them: read a cure, write it into the YAML, and ask again.
 #include <string>
 
 #include "gmock/gmock.h"
@@ -38,11 +38,11 @@ class Sizing : public testing::Test, public harness::Workspace {
     return "tail_sampling: {decision_wait: 8s, num_traces: " + traces + ", policies: [{name: a, type: always_sample}]}";
   }
   std::string Ask(int code, const std::string& options) const {
-    return Exits(code, "sweep c.yaml --rate 20 " + options);
+    return Exits(code, "size c.yaml --rate 20 " + options);
   }
   static std::string Example() {
     const std::string folder = FAULTLINE_SOURCE_DIR "/docs/examples/collector/";
-    return "sweep " + folder + "agent.yaml " + folder + "gateway.yaml ";
+    return "size " + folder + "agent.yaml " + folder + "gateway.yaml ";
   }
 };
 
@@ -106,7 +106,7 @@ TEST_F(Sizing, LargeSpansNeedSmallerBatches) {
 }
 
 TEST_F(Sizing, GivesNoAdviceOnATierWithoutAFile) {
-  EXPECT_THAT(Exits(0, "sweep " FAULTLINE_SOURCE_DIR "/docs/examples/collector/agent.yaml --rate 10 --ask kill,outage"),
+  EXPECT_THAT(Exits(0, "size " FAULTLINE_SOURCE_DIR "/docs/examples/collector/agent.yaml --rate 10 --ask kill,outage"),
               AllOf(HasSubstr("no file describes this tier"), Not(HasSubstr("exporters["))));
 }
 
@@ -125,9 +125,9 @@ TEST_F(Sizing, SavedVariantsRepeatTheRuns) {
 TEST_F(Sizing, SpansInFlightProveNothing) {
   Write("s.txtpb", R"(cluster { exports { loss: "100%" } }
                       traces { generated { services: 1 every: "1s" } exporter { give_up: "never" } tiers { name: "run" } })");
-  EXPECT_THAT(Exits(2, "sweep s.txtpb --survives 1s"), AllOf(HasSubstr("still in flight"), Not(HasSubstr("no loss"))));
-  EXPECT_THAT(Exits(0, "sweep s.txtpb --answers --set cluster="), HasSubstr("run.exporters[0].sending_queue.storage="));
-  EXPECT_THAT(Exits(2, "sweep s.txtpb --answers --set run.max_events=50"), HasSubstr("cut short"));
+  EXPECT_THAT(Exits(2, "size s.txtpb --survives 1s"), AllOf(HasSubstr("still in flight"), Not(HasSubstr("no loss"))));
+  EXPECT_THAT(Exits(0, "size s.txtpb --set cluster="), HasSubstr("run.exporters[0].sending_queue.storage="));
+  EXPECT_THAT(Exits(2, "size s.txtpb --set run.max_events=50"), HasSubstr("cut short"));
 }
 
 TEST_F(Sizing, ARequirementThatWasNotSimulatedIsNotMet) {
@@ -153,9 +153,9 @@ TEST_F(Sizing, RefusesBadOptions) {
         "--backend-latency 50", "--backend-latency 2h"}) {
     Ask(3, options);
   }
-  Exits(3, "sweep quiet --answers");
-  Exits(3, "sweep gateway_restart --replicas 2");
-  EXPECT_THAT(Exits(3, "sweep gateway_restart --answers --set traces.source=sdk-shop-json"), HasSubstr("add --rate"));
+  Exits(3, "size quiet");
+  Exits(3, "size gateway_restart --replicas 2");
+  EXPECT_THAT(Exits(3, "size gateway_restart --set traces.source=sdk-shop-json"), HasSubstr("add --rate"));
 }
 
 }  // namespace

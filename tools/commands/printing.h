@@ -1,30 +1,14 @@
-// Commands: each takes its options and returns the exit code.
+// How commands print results, notes and errors.
 #pragma once
 
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
 #include "sim/assertion_counts.h"
 #include "tools/experiments/experiment.h"
-#include "tools/options.h"
+#include "tools/views/output_options.h"
 
 namespace tools {
-
-int RunCommand(const RunCommandOptions& options);
-// Like RunCommand, for an experiment that the caller has prepared.
-int RunExperiment(const RunCommandOptions& options, Experiment experiment, SeedRange seeds);
-// `run --margin`.
-int MarginCommand(const RunCommandOptions& options);
-int ReplayCommand(const ReplayOptions& options);
-int ShrinkCommand(const ShrinkCommandOptions& options);
-int FuzzCommand(const FuzzOptions& options);
-int ExplainCommand(const ExplainOptions& options);
-int MergeCommand(const MergeOptions& options);
-int CheckCommand(const CheckOptions& options);
-int CompareCommand(const CompareOptions& options);
-int ListCommand(const ListOptions& options);
-int DoctorCommand(const DoctorOptions& options);
 
 // Prints the errors on standard error, one per line. Returns the matching exit code.
 int PrintErrors(const absl::Status& status);
@@ -44,17 +28,6 @@ void PrintNote(const std::string& text);
 void PrintLeftOut(const Experiment& experiment);
 // The settings that do not run as typed, for a command that prints no report of a run.
 void PrintNotes(const Experiment& experiment);
-
-// Whether `path` can be written later, so that a long run does not end in an error.
-absl::Status CheckWritable(const std::string& option, const std::string& path);
-
-struct OutputFile {
-  std::string option;
-  std::string path;  // empty: the option is not given
-};
-// Like CheckWritable for each output. Also refuses one that is an input, a file that is read in an input folder, or
-// another output. Every command calls it before it writes.
-absl::Status CheckOutputs(const std::vector<OutputFile>& outputs, const std::vector<std::string>& inputs);
 
 // On a terminal, this breaks long lines at words.
 std::string ForScreen(const std::string& text);
