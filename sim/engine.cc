@@ -181,7 +181,8 @@ void Engine::TellStated(facts::Promise promise, NodeControl& control) const {
   TellIfCalm(control);
   if (!plan_->tiers.empty()) control.Tell(facts::kNobody, facts::BehindTiers{});
   if (plan_->max_dropped)
-    control.Tell(facts::kNobody, facts::LossesAllowed{plan_->max_dropped->parts_per_billion, plan_->awaits_late_spans});
+    control.Tell(facts::kNobody,
+                 facts::LossesAllowed{plan_->max_dropped->parts_per_billion, !plan_->quirks.loses_given_up_spans});
   if (plan_->max_clock_skew) control.Tell(facts::kNobody, facts::SkewAllowed{*plan_->max_clock_skew});
 }
 
@@ -570,7 +571,7 @@ void Engine::EndWindow(ActiveFault& active) {
     for (const core::NodeId victim : active.window.nodes)
       health_.disturbances().NoteAftermath(core::Number(victim), aftermath);
     // On a FIFO link, one such packet holds up all that are sent after the faults.
-    if (HasFifoLink(*plan_) && plan_->model_edition > kFirstModelEdition)
+    if (HasFifoLink(*plan_) && !plan_->quirks.forgets_queued_delays)
       aftermath_until_ = std::max(aftermath_until_, aftermath);
   }
   callers_.service.Postpone(physics_.now, aftermath_until_);
@@ -677,7 +678,7 @@ bool Engine::Settle(const Event& event, NodeControl& control) {
     settle_ = SettleAfter(*plan_, {requests().sent, callers_.liveness.spans()}, aftermath);
     if (MaySettleLonger()) settle_.needed += DetourAround(physics_.members - core_.size(), *plan_);
     settle_.follows_progress =
-        plan_->settles_until_done && plan_->follows_progress && settle_.needed != core::Duration{};
+        plan_->settles_until_done && !plan_->quirks.ignores_progress && settle_.needed != core::Duration{};
     phase_ = {.ends = settle_.given, .is_lossless = !IsAnyLinkLossy()};
     control.Tell(facts::kNobody, settle_);
   }

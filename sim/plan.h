@@ -21,6 +21,7 @@
 #include "protocols/core/types.h"
 #include "sim/liveness/assumptions.h"
 #include "sim/model/distribution.h"
+#include "sim/quirks.h"
 #include "sim/trigger.h"
 
 namespace sim {
@@ -113,13 +114,6 @@ struct KeptLink {
     return from - first_sender < senders && to - first_receiver < receivers;
   }
 };
-
-// A seed file keeps the edition of the model that it was found with, and so its course. The second edition came with
-// 0.5.0. It added kept connections and the tail loss probe (model/network_tcp.cc), distinct victims (targets.h), and
-// more time to settle after overlapping delays. The third came with 0.6.0. Its readers draw their sample by the seed,
-// and audit all traces (tools/binding/audit.h). So did the fourth. A typed fault lengthens its default duration, its
-// TCP always discards duplicates, and its runs settle fully after a violation.
-inline constexpr std::uint32_t kFirstModelEdition = 1, kEditionOfAudit = 3, kEditionOfWaits = 4, kModelEdition = 4;
 
 // One step of the way of exports: the nodes that receive them, and those that send to them.
 struct HopPlan {
@@ -216,8 +210,6 @@ struct WorkloadPlan {
   std::string consistency{};  // that the model checks; empty: its default
   bool roaming = false;       // a served client picks a random node for its next request
   core::Duration lease{};     // a lock lasts at least this long; 0: not stated
-  // See tools/workloads/promises.h. It is false for a seed file from before 0.3.0, which keeps its course and verdict.
-  bool tests_promises = true;
 };
 
 // A fault as the scenario specifies it. Its windows are drawn from this.
@@ -320,94 +312,109 @@ using ServiceRule = std::function<bool(const core::Healthy&)>;
 struct Plan {
   std::string name;
   std::string summary;
+  bool is_typed_seed = false;  // the scenario is explored, and this seed runs it as typed
+  Quirks quirks{};
+
+  // --- the cluster ---
   std::string protocol;
-  std::uint32_t nodes = 0;              // collectors or replicas: n0 … n(nodes-1)
-  std::uint32_t electorate = 0;         // the smallest number of voters at any time; 0: all nodes always vote
-  core::Duration patience{};            // the protocol's longest timeout; 0: unknown
-  core::Duration ask_again{};           // an exporter without an answer tries the next collector within this time
-  core::Duration serve_within{};        // a majority must serve within this time; 0: derived from the timeouts
-  std::vector<core::Parameter> config;  // the protocol's own
+  std::vector<core::Parameter> config;                       // the protocol's own
+  std::shared_ptr<const programs::ProgramsPlan> programs{};  // null: the nodes run a protocol
+  std::uint32_t nodes = 0;                                   // collectors or replicas: n0 … n(nodes-1)
+  std::uint32_t unreplicated = 0;  // the last N nodes hold unreplicated state, so every quorum includes them
+  DiskPlan disk;
+  ClockPlan clock;
+  SchedulePlan schedule;
+
+  // --- the network ---
   LinkPlan peer, client, exporter;
   std::vector<RegionPlan> regions;  // empty: one
   std::vector<RegionLink> region_links;
-  DiskPlan disk;
-  ClockPlan clock;
-  WorkloadPlan workload;
-  std::vector<FaultPlan> faults;
-  std::optional<std::vector<FaultWindow>> windows;  // if set, replayed instead of drawing from `faults`
-  SchedulePlan schedule;
-  core::Duration warm_up{};        // the first part of the storm, in which no periodic (`every`) window begins
-  std::optional<QuietPlan> quiet;  // no periodic window is open during these periods
-  core::Duration storm{};
-  core::Duration settle{};
-  core::Duration settle_needed{};  // see time_bounds.h; 0: unknown
-  Core core = Core::kAll;
-  bool keep_quorum = false;                // faults that take nodes down leave a majority of the cluster up
-  std::uint64_t max_events = 100'000'000;  // a run that needs more is inconclusive
-  std::vector<std::string> holds;          // empty: every applicable monitor must hold
-  std::string violates;                    // expected violation; empty: none
-  std::string until;                       // the monitor whose violation ends the run; empty: any does
-  bool pooled = false;                     // a monitor may make no check in this run if it makes some in another
-  std::vector<KnownGap> known_gaps;
-  std::optional<Ratio> max_dropped;  // fraction of all spans; dropping more is a violation. Unset: no limit
-  // The protocol may need every node. Without `serve_within`, it must serve only while all nodes are undisturbed.
-  bool may_block = false;
-  std::vector<TierPlan> tiers{};
-  std::uint32_t unreplicated = 0;  // the last N nodes hold unreplicated state, so every quorum includes them
-  bool keep_going = false;         // no violation ends the run; the first that is not a known gap is reported
-  std::uint64_t max_pending = 0;   // 0: derived from the number of endpoints
+  std::vector<FarLink> far_links{};
+  std::vector<KeptLink> kept_links{};
+
+  // --- what the protocol declares; its binding fills these ---
+  core::Needs needs{};
+  std::uint32_t electorate = 0;  // the smallest number of voters at any time; 0: all nodes always vote
+  core::Duration patience{};     // the protocol's longest timeout; 0: unknown
   // The protocol keeps its leader while every answer takes at most this long. Empty: it does not promise that.
   std::optional<core::Duration> answer_within{};
-  core::Needs needs{};  // of the protocol
   bool elects = false;  // the protocol's recovery includes an election, which may fail
-  ExportTimes exports{};
-  std::vector<Caveat> caveats{};
-  // The user wrote this many of `faults`, and a swarm drew the rest.
-  std::uint32_t typed_faults = std::numeric_limits<std::uint32_t>::max();
-  std::shared_ptr<const programs::ProgramsPlan> programs{};  // null: the nodes run a protocol
+  // The protocol may need every node. Without `serve_within`, it must serve only while all nodes are undisturbed.
+  bool may_block = false;
   ServiceRule owes_service{};
-  // While work is pending, the run gets more time than `settle`; see more_time.h.
-  bool settles_until_done = false;
-  std::optional<core::Duration> max_clock_skew{};  // how long before its parent a span may be stamped; unset: any time
-  bool has_alarms = true;  // false: an invariant with an alarm (invariants/invariant.h) judges only at the end
-  // Removing a window changes neither the draws of the others nor their numbers in the digest.
-  bool independent_windows = false;
-  bool knows_convergence = true;               // time_bounds.h can tell how soon the nodes must agree
-  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: see wait_ledger.cc
+  bool knows_convergence = true;  // time_bounds.h can tell how soon the nodes must agree
+
+  // --- clients ---
+  WorkloadPlan workload;
   struct Servers {
     std::uint32_t first = 0;
     std::uint32_t nodes = 0;
   };
   std::optional<Servers> servers{};  // the nodes that clients ask; unset: all members
-  // Limits from the scenario's `expect`; unset or 0: none.
-  std::optional<Ratio> availability{};
-  std::uint32_t max_messages_per_operation = 0;
-  std::optional<core::Duration> max_median_spread{}, max_spread{};
-  std::vector<FarLink> far_links{};
-  // False for a seed file from before 0.4.0, whose run settles only for the time that its settings need.
-  bool follows_progress = true;
-  // Some fault must have an effect. A protocol's seed file needs that only if its run was inconclusive for that reason.
-  bool needs_effect = true;
-  bool violates_in_some_run = false;   // a campaign must show `violates`, and a single run need not
-  std::vector<std::string> without{};  // invariants that are not judged
-  std::optional<Ratio> max_partial_traces{}, max_duplicated{};  // from the scenario's `expect`; unset: no limit
-  bool awaits_late_spans = true;  // false for a seed file from before 0.4.0; see facts::LossesAllowed
+
+  // --- applications and collectors ---
   // By node number, if a fault names a service: the applications' names, and empty names for all other nodes.
   std::vector<std::string> services{};
-  std::uint32_t model_edition = kModelEdition;
-  std::vector<KeptLink> kept_links{};
+  std::vector<TierPlan> tiers{};
+  std::vector<HopPlan> hops{};  // the applications export to the first; empty: callers ask the cluster
+  ExportTimes exports{};
+  core::Duration ask_again{};     // an exporter without an answer tries the next collector within this time
   bool regional_exports = false;  // each application exports only to the nodes of its own region
-  std::vector<HopPlan> hops{};    // the applications export to the first; empty: callers ask the cluster
-  // From the scenario's `expect`: this share of the spans must reach the stage `delay_until` within `max_delay`.
+  std::optional<ReadersPlan> readers{};
+
+  // --- faults ---
+  std::vector<FaultPlan> faults;
+  // The user wrote this many of `faults`, and a swarm drew the rest.
+  std::uint32_t typed_faults = std::numeric_limits<std::uint32_t>::max();
+  std::optional<std::vector<FaultWindow>> windows;  // if set, replayed instead of drawing from `faults`
+  // Removing a window changes neither the draws of the others nor their numbers in the digest.
+  bool independent_windows = false;
+  bool keep_quorum = false;  // faults that take nodes down leave a majority of the cluster up
+
+  // --- the phases and the end of the run ---
+  core::Duration warm_up{};        // the first part of the storm, in which no periodic (`every`) window begins
+  std::optional<QuietPlan> quiet;  // no periodic window is open during these periods
+  core::Duration storm{};
+  bool has_default_storm = false;  // the scenario has no `run.duration`
+  core::Duration settle{};
+  core::Duration settle_needed{};  // see time_bounds.h; 0: unknown
+  // While work is pending, the run gets more time than `settle`; see more_time.h.
+  bool settles_until_done = false;
+  Core core = Core::kAll;
+  std::uint64_t max_events = 100'000'000;  // a run that needs more is inconclusive
+  std::string until;                       // the monitor whose violation ends the run; empty: any does
+  bool keep_going = false;                 // no violation ends the run; the first that is not a known gap is reported
+
+  // --- the expected verdict ---
+  std::vector<std::string> holds;      // empty: every applicable monitor must hold
+  std::vector<std::string> without{};  // invariants that are not judged
+  std::string violates;                // expected violation; empty: none
+  bool violates_in_some_run = false;   // a campaign must show `violates`, and a single run need not
+  bool pooled = false;                 // a monitor may make no check in this run if it makes some in another
+  // Some fault must have an effect. A protocol's seed file needs that only if its run was inconclusive for that reason.
+  bool needs_effect = true;
+  std::vector<KnownGap> known_gaps;
+  std::vector<Caveat> caveats{};
+  std::vector<Exclusion> exclusions{};   // the facts that its settings turn off; see tools/applicability/exclusions.h
+  std::vector<Exclusion> provisional{};  // those that the run turns off if it shows their assumption to be broken
+
+  // --- limits on the service, from the scenario's `expect`; unset or 0: none ---
+  core::Duration serve_within{};               // a majority must serve within this time; 0: derived from the timeouts
+  std::optional<core::Duration> normal_gap{};  // a longer wait of clients is an outage; unset: see wait_ledger.cc
+  std::optional<Ratio> availability{};
+  std::optional<Ratio> downstream_availability{};  // of each hop after the first
+  std::uint64_t max_pending = 0;                   // 0: derived from the number of endpoints
+  std::uint32_t max_messages_per_operation = 0;
+  std::optional<core::Duration> max_median_spread{}, max_spread{};
+
+  // --- limits on spans, likewise ---
+  std::optional<Ratio> max_dropped;  // a fraction of all spans
+  std::optional<Ratio> max_partial_traces{}, max_duplicated{};
+  std::optional<core::Duration> max_clock_skew{};  // how long before its parent a span may be stamped
+  // `delay_share` of the spans must reach the stage `delay_until` within `max_delay`.
   std::optional<core::Duration> max_delay{};
   std::string delay_until = "stored";
   Ratio delay_share{Ratio::kBillion};
-  std::optional<Ratio> downstream_availability{};  // of each hop after the first
-  bool is_typed_seed = false;                      // the scenario is explored, and this seed runs it as typed
-  std::vector<Exclusion> exclusions{};   // the facts that its settings turn off; see tools/applicability/exclusions.h
-  std::vector<Exclusion> provisional{};  // those that the run turns off if it shows their assumption to be broken
-  std::optional<ReadersPlan> readers{};
-  bool has_default_storm = false;  // the scenario has no `run.duration`
 };
 
 }  // namespace sim

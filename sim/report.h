@@ -214,63 +214,78 @@ struct TimelineOptions {
 };
 
 struct Report {
+  // --- which run this is ---
   std::string scenario;
   std::uint64_t seed = 0;
-  Outcome outcome = Outcome::kInconclusive;
-  bool as_expected = false;
+  bool is_typed_seed = false;                      // see Plan::is_typed_seed
   std::optional<core::Fingerprint> configuration;  // of the variant of the scenario that a swarm drew
   std::vector<core::Parameter> drawn;              // that variant's parameters for the protocol and its clients
-  std::string known_gap;  // why the violation is tolerated; empty: it fails the run, or there is none
-  std::string excused;    // why progress is not required ("no majority has an intact disk: n1 n3 n4"); empty: it is
-  std::string cut_short;  // why the run ended early ("budget of 20000000 events"); empty: it did not
-  core::Fingerprint digest;
-  std::uint64_t events = 0;
-  core::Duration simulated{};
-  MessageCounts messages;
-  DiskCounts disk;
-  std::uint64_t halted = 0;               // nodes that will not run again: they cannot trust their disks
-  std::optional<RequestCounts> requests;  // only if there are clients
-  std::optional<ServiceReport> service;   // likewise
-  // How often nodes announced each of the protocol's fact types, in the order of their declaration.
-  std::vector<std::pair<std::string, std::uint64_t>> announced;
-  std::vector<MonitorReport> monitors;  // by name
-  std::vector<FaultReport> faults;      // by kind
-  std::vector<CoverageCell> coverage;   // by kind, role, phase; without the empty ones
-  std::optional<SpanCounts> spans;
-  std::optional<Effort> effort;        // only if requested
-  std::optional<Violation> violation;  // the first, or that of Plan::until
-  std::vector<Checkpoint> ladder;      // by event; the last one is the end of the run
-  std::vector<FaultWindow> windows;    // the fault windows that actually occurred
-  std::vector<std::string> recording;  // one line per event; only if requested
-  Trail trail;                         // likewise
-  std::vector<SentRequest> sent;       // likewise: the clients' requests during the storm
-  std::vector<Cause> causes;           // likewise: of event 1, 2, 3 …
-  std::optional<TierCounts> tiers{};
-  std::optional<TransactionCounts> transactions{};
-  std::shared_ptr<Timeline> timeline{};  // only if requested
-  std::vector<Shortfall> shortfalls{};   // why the outcome is inconclusive
-  bool missed = false;                   // the invariant that the scenario expects to be violated holds
-  std::vector<Note> notes{};
-  std::optional<LagReport> behind{};
-  // Windows that never began, and that a seed file needs because the digest counts them. Each with its index there.
-  std::vector<std::pair<std::uint32_t, FaultWindow>> awaited{};
-  std::shared_ptr<programs::ProgramsReport> programs{};  // only if the nodes are programs
   std::vector<std::string> node_names{};  // by number: "gateway/0"; empty, or an empty name: "n3" is the only name
-  std::shared_ptr<const PromiseCounts> promises{};  // only if faults struck a built-in workload; see promise_counts.h
-  std::shared_ptr<const Measures> measures{};       // only if requested; see measures.h
-  bool needed_lossless_phase = false;               // its work stalled on links that lose packets; see more_time.h
-  bool exhausted_events = false;                    // Plan::max_events cut it short
-  std::vector<TypedFaultReport> typed_faults{};     // in the scenario's order; empty for a seed file
-  std::vector<Demand> demands{};                    // each with the evidence of this run
-  std::shared_ptr<ServiceLevels> levels{};          // set whenever `service` is; see service_levels.h
-  bool is_typed_seed = false;                       // see Plan::is_typed_seed
-  std::vector<NotJudged> not_judged{};              // the entries of an invariant are side by side
-  std::vector<ProtocolPart> parts{};                // empty for programs and wrapped libraries
+  std::vector<Note> notes{};
+
+  // --- the verdict ---
+  Outcome outcome = Outcome::kInconclusive;
+  bool as_expected = false;
+  std::optional<Violation> violation;   // the first, or that of Plan::until
+  std::string known_gap;                // why the violation is tolerated; empty: it fails the run, or there is none
+  bool missed = false;                  // the invariant that the scenario expects to be violated holds
+  std::vector<Shortfall> shortfalls{};  // why the outcome is inconclusive
+  std::vector<Demand> demands{};        // each with the evidence of this run
+
+  // --- the invariants ---
+  std::vector<MonitorReport> monitors;  // by name
+  std::vector<NotJudged> not_judged{};  // the entries of an invariant are side by side
+  std::string excused;  // why progress is not required ("no majority has an intact disk: n1 n3 n4"); empty: it is
   // Of simulated collectors. Null: spans had to reach each healthy node in time. Otherwise the assumption that the run
   // broke, so that they were due only at its end.
   std::optional<const Assumption*> spread_broken{};
   std::optional<core::Duration> beyond_promise{};  // since then; see liveness/promise_watch.h
   AssertionCounts assertions{};                    // of simulated nodes, by Env::Sometimes
+
+  // --- the course ---
+  core::Fingerprint digest;
+  std::vector<Checkpoint> ladder;  // by event; the last one is the end of the run
+  std::uint64_t events = 0;
+  core::Duration simulated{};
+  std::string cut_short;               // why the run ended early ("budget of 20000000 events"); empty: it did not
+  bool exhausted_events = false;       // Plan::max_events cut it short
+  bool needed_lossless_phase = false;  // its work stalled on links that lose packets; see more_time.h
+
+  // --- the faults ---
+  std::vector<FaultReport> faults;               // by kind
+  std::vector<TypedFaultReport> typed_faults{};  // in the scenario's order; empty for a seed file
+  std::vector<CoverageCell> coverage;            // by kind, role, phase; without the empty ones
+  std::vector<FaultWindow> windows;              // the fault windows that actually occurred
+  // Windows that never began, and that a seed file needs because the digest counts them. Each with its index there.
+  std::vector<std::pair<std::uint32_t, FaultWindow>> awaited{};
+
+  // --- the nodes ---
+  MessageCounts messages;
+  DiskCounts disk;
+  std::uint64_t halted = 0;  // nodes that will not run again: they cannot trust their disks
+  // How often nodes announced each of the protocol's fact types, in the order of their declaration.
+  std::vector<std::pair<std::string, std::uint64_t>> announced;
+  std::vector<ProtocolPart> parts{};  // empty for programs and wrapped libraries
+  std::optional<LagReport> behind{};
+  std::shared_ptr<programs::ProgramsReport> programs{};  // only if the nodes are programs
+
+  // --- the service to clients and applications ---
+  std::optional<RequestCounts> requests;            // only if there are clients
+  std::optional<ServiceReport> service;             // likewise
+  std::shared_ptr<ServiceLevels> levels{};          // set whenever `service` is; see service_levels.h
+  std::shared_ptr<const PromiseCounts> promises{};  // only if faults struck a built-in workload; see promise_counts.h
+  std::optional<TransactionCounts> transactions{};
+  std::optional<SpanCounts> spans;
+  std::optional<TierCounts> tiers{};
+
+  // --- only if the RunOptions ask for them ---
+  std::optional<Effort> effort;
+  std::shared_ptr<const Measures> measures{};
+  std::vector<std::string> recording;  // one line per event
+  std::shared_ptr<Timeline> timeline{};
+  Trail trail;
+  std::vector<SentRequest> sent;  // the clients' requests during the storm
+  std::vector<Cause> causes;      // of event 1, 2, 3 …
 };
 
 }  // namespace sim

@@ -353,7 +353,7 @@ class RunLoop {
   // A run that only waits for a certain violation has no figures to complete.
   [[nodiscard]] bool SettlesPastViolations() const {
     const bool is_past_gap = watched_.broken().name != nullptr && watched_.GoesOn() && plan_.until.empty();
-    return plan_.model_edition >= kEditionOfWaits && (options_.keep_going || plan_.keep_going || is_past_gap);
+    return !plan_.quirks.settles_briefly_once_violated && (options_.keep_going || plan_.keep_going || is_past_gap);
   }
 
   // At the end of the time to settle.
@@ -443,7 +443,7 @@ void ReportMonitor(const std::string& name, std::uint64_t judged, const std::str
 }
 
 std::optional<std::string> OnlyAlarmOf(const Plan& plan) {
-  if (!plan.has_alarms) return "";
+  if (plan.quirks.lacks_alarms) return "";
   if (!plan.until.empty()) return plan.until;
   if (!plan.violates.empty() || !plan.known_gaps.empty()) return plan.violates;
   return std::nullopt;

@@ -345,7 +345,7 @@ void AddVictims(std::string_view target, const std::vector<std::string>& service
 }
 
 // Each target first draws as if it were alone, and only a collision costs another draw. So a window without one has the
-// victims that it had in the first edition of the model.
+// victims that it had with Quirks::repeats_victims.
 void ChooseVictims(const std::vector<std::string>& targets, const Plan& plan, FaultScope& scope) {
   core::List<core::NodeId>& victims = scope.active.window.nodes;
   victims.clear();
@@ -362,7 +362,7 @@ void ChooseVictims(const std::vector<std::string>& targets, const Plan& plan, Fa
   for (const core::List<core::NodeId>& nodes : chosen) {
     for (const core::NodeId node : nodes) Add(core::Number(node), scope);
   }
-  if (plan.model_edition == kFirstModelEdition) return;
+  if (plan.quirks.repeats_victims) return;
   for (std::size_t place = 0; place < targets.size(); ++place) {
     const std::size_t before = taken.size();
     if (is_drawn[place]) taken.insert(chosen[place].begin(), chosen[place].end());

@@ -98,7 +98,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
   to.plan.name = origin_.variant.empty() ? origin_.name : origin_.name + "-" + origin_.variant;
   to.plan.summary = from.summary();
   to.plan.protocol = ProtocolOf(from);
-  to.plan.model_edition = origin_.model_edition;
+  to.plan.quirks = origin_.quirks;
   ReadCluster(from.cluster(), to.plan);
   ReadRun(from.run(), to);
   const bool has_applications = from.has_traces() && !HasServices(from, origin_.own_input);
@@ -111,7 +111,7 @@ void Resolver::Resolve(const Scenario& from, LoadedScenario& to) {
     ReadRegional(from, to.plan);
     if (from.traces().has_readers() || HasQueries(from))
       to.plan.readers = ReadReaders(from.traces().readers(), HasPrograms(from), *this);
-    const bool is_default_tcp = to.plan.exporter.tcp && origin_.model_edition >= sim::kEditionOfWaits;
+    const bool is_default_tcp = to.plan.exporter.tcp && !origin_.quirks.tcp_has_duplicates;
     if (is_default_tcp || from.traces().transport() == kOverTcp) to.plan.exporter.duplicate = {};  // TCP discards them
     if (to.traces->source.empty() && to.traces->generated.services == 0 && !from.has_swarm() && !origin_.own_input) {
       Problem("traces",
@@ -591,7 +591,7 @@ std::vector<std::string> BuiltInScenarios() {
 
 // A fault with an `at` that outlasts the default fault phase lengthens it. In an older seed file, it must begin after
 // that phase, or need its whole window. The length becomes a field, so that swarms, seed files and the shrinker see it.
-void MakeRoomForLateFaults(std::uint32_t model_edition, Scenario& scenario) {
+void MakeRoomForLateFaults(const sim::Quirks& quirks, Scenario& scenario) {
   if (!scenario.run().duration().empty()) return;
   Duration needed{}, last_end{};
   for (const faultline::scenarios::Fault& fault : scenario.faults()) {
@@ -603,7 +603,7 @@ void MakeRoomForLateFaults(std::uint32_t model_edition, Scenario& scenario) {
     const Duration end = begin + std::min(lasts, FieldReader::kLongest);
     const int kind = sim::FindFaultKind(fault.kind());
     const bool needs_end =
-        model_edition >= sim::kEditionOfWaits || (kind >= 0 && sim::FaultKinds()[kind]->traits.needs_whole_window);
+        !quirks.cuts_late_faults || (kind >= 0 && sim::FaultKinds()[kind]->traits.needs_whole_window);
     needed = std::max(needed, needs_end ? end : begin);
     last_end = std::max(last_end, end);
   }
@@ -615,7 +615,7 @@ void MakeRoomForLateFaults(std::uint32_t model_edition, Scenario& scenario) {
 absl::Status ResolveInto(Scenario proto, Locations where, const Origin& origin, const std::string& prefix,
                          LoadedScenario& to) {
   const bool has_default_storm = proto.run().duration().empty();
-  MakeRoomForLateFaults(origin.model_edition, proto);
+  MakeRoomForLateFaults(origin.quirks, proto);
   Resolver resolver(where, origin, prefix);
   resolver.Resolve(proto, to);
   to.plan.has_default_storm = has_default_storm;

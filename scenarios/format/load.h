@@ -20,6 +20,7 @@
 #include "scenarios/format/text.h"
 #include "scenarios/scenario.pb.h"
 #include "sim/plan.h"
+#include "sim/programs/quirks.h"
 
 namespace collector::inline shipped::tiers {
 struct Topology;
@@ -88,9 +89,9 @@ struct Origin {
   bool own_input = false;              // a seed file or --traces supplies the traces, so traces.source is only a name
   std::string variant{};               // empty: the scenario itself
   bool built_in = false;               // the files of its programs are embedded too
-  std::uint32_t kernel_edition = 0;    // that a seed file names for its programs; 0: the newest
   std::shared_ptr<const Pack> pack{};  // it takes the place of all real files
-  std::uint32_t model_edition = sim::kModelEdition;  // a seed file may name an earlier one
+  sim::Quirks quirks{};
+  std::optional<sim::programs::Quirks> program_quirks{};  // set for a seed file
 };
 
 // The default of run.settle.

@@ -203,7 +203,7 @@ Platform PlatformOf(const sim::Plan& plan, const sim::Report& report) {
   Platform platform;
   platform.set_processor(ProcessorModel() + " under Linux " + KernelRelease());
   platform.set_scenario_folder(Printable(folder));
-  platform.set_kernel(plan.programs->machines.front().kernel.edition);
+  platform.set_kernel(sim::programs::QuirksOf(plan).edition);
   std::map<std::pair<std::string, std::string>, std::string> code;
   for (const InputLine& line : InputLinesOf(report.programs->inputs)) {
     platform.add_inputs(line.Text());

@@ -1,6 +1,6 @@
 // Platform: the parts of the real machine on which a run of programs depends.
 //
-// These are the files that it reads. Under early editions of the simulated kernel, they are also the real kernel and
+// These are the files that it reads. With Quirks::shows_real_machine, they are also the real kernel and
 // the processor model. The hashes detect an upgrade or a rebuild. They are not cryptographic.
 #pragma once
 

@@ -142,7 +142,7 @@ void ReadTracesOfPrograms(const Scenario& scenario, FieldReader& reader, sim::pr
     return reader.Problem("traces", "want at most 256 URLs, exemptions and aliases");
   HostNames hosts = to.machines.front().hosts;
   // A program takes another course with another /etc/hosts, so an older seed file keeps its own.
-  if (to.machines.front().kernel.names_programs()) AddProgramsAsHosts(to.groups, hosts);
+  if (!to.machines.front().kernel.quirks.programs_lack_host_names) AddProgramsAsHosts(to.groups, hosts);
   if (to.own_server == sim::programs::OwnServer::kBackend) ReadBackendAliases(scenario, reader, hosts, to);
   for (sim::programs::MachinePlan& machine : to.machines) machine.hosts = hosts;
   if (!to.services) return;

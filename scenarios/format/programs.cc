@@ -104,13 +104,13 @@ void ReadThreads(const faultline::scenarios::Cluster& cluster, FieldReader& read
   }
 }
 
-void ReadKernel(const Scenario& scenario, std::uint32_t edition, FieldReader& reader, ProgramsPlan& to) {
+void ReadKernel(const Scenario& scenario, const sim::programs::Quirks& quirks, FieldReader& reader, ProgramsPlan& to) {
   const faultline::scenarios::Kernel& from = scenario.cluster().kernel();
   using sim::programs::kDiskModelNames;
   constexpr std::uint32_t kLargestDiskMebibytes = 1 << 20, kMostMappedFiles = 65'530;  // vm.max_map_count
   constexpr sim::programs::KernelPlan kUsual{.tcp_splits = {sim::Ratio::kBillion / 50}};
-  sim::programs::KernelPlan kernel = edition == 1 ? sim::programs::kFirstKernel : kUsual;
-  if (edition != 0) kernel.edition = edition;
+  sim::programs::KernelPlan kernel = quirks.has_plain_defaults ? sim::programs::kPlainKernel : kUsual;
+  kernel.quirks = quirks;
   const auto* const model = std::ranges::find(kDiskModelNames, from.file_system());
   if (model != kDiskModelNames.end()) {
     kernel.file_system = static_cast<sim::programs::DiskModel>(model - kDiskModelNames.begin());
@@ -395,11 +395,11 @@ void ReadPrograms(Scenario& scenario, const Origin& origin, FieldReader& reader,
   const Trust trust = is_bounded ? AdmitPrograms(scenario, origin, reader, to.copied) : Trust::kRefused;
   if (trust == Trust::kRefused) return;
   ReadSetUp(scenario, reader, *plan);
-  if ((plan->has_test && origin.kernel_edition == 0) || (scenario.has_traces() && !has_services))
+  if ((plan->has_test && !origin.program_quirks) || (scenario.has_traces() && !has_services))
     CheckReadyWithoutClients(scenario, reader);  // a test's seed file stays valid
   ReadMachines(scenario, origin, to.plan, reader, *plan);
   ReadThreads(cluster, reader, *plan);
-  ReadKernel(scenario, origin.kernel_edition, reader, *plan);
+  ReadKernel(scenario, origin.program_quirks.value_or(sim::programs::Quirks{}), reader, *plan);
   ReadDate(cluster.kernel().date(), reader, *plan);
   if (scenario.has_traces() || has_services) ReadTracesOfPrograms(scenario, reader, *plan);
   // A seed file chooses the folder, so programs that run without permission get none.

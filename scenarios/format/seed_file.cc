@@ -177,9 +177,9 @@ class Reader {
     if (found == std::end(kRequestOperations)) return Problem(path + ".operation", "want read or write");
     // The key `keys` tests for readiness. Higher ones replace the keys that stay untouched.
     const std::uint32_t keys = plan.workload.mix.keys;
-    if (plan.workload.tests_promises && from.key() == keys)
+    if (!plan.quirks.overwrites_promises && from.key() == keys)
       return Problem(path + ".key", "want another number than workload.keys");
-    if (!plan.workload.tests_promises && from.key() >= keys)
+    if (plan.quirks.overwrites_promises && from.key() >= keys)
       return Problem(path + ".key", "want a number below workload.keys");
     to.operation = static_cast<sim::SentRequest::Operation>(found - std::begin(kRequestOperations));
     to.key = from.key();
@@ -351,9 +351,9 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
   if (scenario.plan.settles_until_done && !scenario.proto.run().settle().starts_with(kSettleAtLeast))
     file.mutable_scenario()->mutable_run()->set_settle(std::string(kSettleUntilDone));
   file.set_exports_over_tcp(scenario.plan.exporter.tcp);
-  file.set_awaits_late_spans(scenario.plan.awaits_late_spans && scenario.plan.max_dropped.has_value());
-  file.set_follows_progress(scenario.plan.follows_progress);
-  if (scenario.plan.model_edition > sim::kFirstModelEdition) file.set_model(scenario.plan.model_edition);
+  file.set_awaits_late_spans(!scenario.plan.quirks.loses_given_up_spans && scenario.plan.max_dropped.has_value());
+  file.set_follows_progress(!scenario.plan.quirks.ignores_progress);
+  if (scenario.plan.quirks.edition > 1) file.set_model(scenario.plan.quirks.edition);
   file.set_needs_effect(!report.violation && std::ranges::any_of(report.demands, [](const sim::Demand& demand) {
     return demand.kind == sim::Demand::Kind::kFaultEffect && demand.subject.empty() && demand.met == 0;
   }));
@@ -375,7 +375,7 @@ SeedFile SeedFileOf(const LoadedScenario& scenario, const sim::Report& report, c
     file.mutable_requests()->set_idle_in_gaps(scenario.plan.workload.idle_in_gaps);
   }
   const sim::Plan& plan = scenario.plan;
-  file.set_tests_promises(plan.workload.tests_promises && (plan.programs || !plan.workload.model.empty()) &&
+  file.set_tests_promises(!plan.quirks.overwrites_promises && (plan.programs || !plan.workload.model.empty()) &&
                           (plan.windows || !plan.faults.empty()));
   Write(ExpectedOf(report), *file.mutable_expected());
   if (!report.programs) return file;
@@ -480,12 +480,12 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
                       .file = file,
                       .folder = ScenarioFolderOf(proto, file),
                       .own_input = !proto.input().empty(),
-                      .kernel_edition = std::max(proto.platform().kernel(), 1U),
                       .pack = std::move(pack),
-                      .model_edition = std::max(proto.model(), sim::kFirstModelEdition)};
-  if (origin.model_edition > sim::kModelEdition)
+                      .quirks = {.edition = std::max(proto.model(), 1U)},
+                      .program_quirks = sim::programs::Quirks{.edition = std::max(proto.platform().kernel(), 1U)}};
+  if (proto.model() > sim::kModelEdition)
     return absl::InvalidArgumentError(where.Error("model", "this edition is newer than this program"));
-  if (origin.kernel_edition > sim::programs::kKernelEdition)
+  if (proto.platform().kernel() > sim::programs::kKernelEdition)
     return absl::InvalidArgumentError(where.Error("platform.kernel", "this edition is newer than this program"));
   // A file keeps the transport that was the default when it was saved.
   if (!proto.exports_over_tcp() && proto.scenario().traces().transport().empty() && ExportsOverTcp(proto.scenario()))
@@ -504,10 +504,10 @@ absl::StatusOr<LoadedSeed> ResolveIn(std::shared_ptr<const Pack> pack, SeedFile 
   sim::Plan& plan = loaded.scenario.plan;
   // Releases up to commit 92c520c9 settled for exactly 10 s by default. Later seed files name their time to settle.
   if (loaded.scenario.proto.run().settle().empty()) plan.settles_until_done = false;
-  plan.follows_progress = proto.follows_progress();
-  plan.awaits_late_spans = proto.awaits_late_spans();
+  plan.quirks.ignores_progress = !proto.follows_progress();
+  plan.quirks.loses_given_up_spans = !proto.awaits_late_spans();
+  plan.quirks.overwrites_promises = !proto.tests_promises();
   plan.needs_effect = proto.needs_effect() || plan.programs != nullptr;
-  plan.workload.tests_promises = proto.tests_promises();
   Reader reader(loaded.scenario.where);
   if (proto.name().empty()) reader.Problem("name", "want the scenario's name");
   if (loaded.rate.runs() > kMostRunsOfRate) reader.Problem("rate.runs", "want at most 100000");

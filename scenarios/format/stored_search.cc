@@ -59,7 +59,7 @@ absl::StatusOr<LoadedSeed> ResolveSearch(const LoadedSeed& seed) {
   Scenario proto = seed.search->stored.scenario();
   Origin origin = seed.scenario.origin;
   origin.own_input = proto.traces().source() == "input";
-  if (!origin.pack) origin.kernel_edition = 0;
+  if (!origin.pack) origin.program_quirks.reset();
   if (!origin.pack) PreferSources(proto, origin.folder);
   absl::StatusOr<LoadedScenario> scenario =
       Resolve(std::move(proto), {.file = seed.file, .where = {}}, origin, "search.scenario.");

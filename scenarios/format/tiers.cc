@@ -398,7 +398,7 @@ std::shared_ptr<const tiers::Topology> ReadTiers(const faultline::scenarios::Tra
   const auto transport = first.max_recv_msg_size_mib() > 0 ? tiers::Transport::kGrpc : tiers::Transport::kHttp;
   topology->tiers.front().max_export_bytes =
       SizeLimit(transport, first.max_recv_msg_size_mib(), first.max_request_body_size());
-  if (plan.exporter.tcp && plan.model_edition > sim::kFirstModelEdition) {
+  if (plan.exporter.tcp && !plan.quirks.keeps_no_connections) {
     for (const tiers::Tier& tier : topology->tiers) AddKeptLinks(tier, plan);
     const tiers::Nodes& entries = topology->tiers.front().nodes;
     if (transport == tiers::Transport::kGrpc)

@@ -145,7 +145,7 @@ Delay AnswerOf(const Plan& plan) {
 }
 
 Duration SlowestAllowedAnswer(const Plan& plan) {
-  if (plan.needs.slowest_answer && plan.model_edition >= kEditionOfWaits) return *plan.needs.slowest_answer;
+  if (plan.needs.slowest_answer && !plan.quirks.ignores_slowest_answer) return *plan.needs.slowest_answer;
   return plan.answer_within.value_or(plan.needs.answer.value_or(kBeyondAnyRun));
 }
 

@@ -177,7 +177,7 @@ Network::Network(const Plan& plan, std::uint32_t members, std::uint32_t nodes, s
       packets_(endpoints_ <= kMostCountedByLink ? std::size_t{endpoints_} * endpoints_ : endpoints_),
       calls_(nodes - members),
       far_links_(plan.far_links),
-      probes_tail_(plan.model_edition > kFirstModelEdition),
+      probes_tail_(!plan.quirks.lacks_tail_loss_probe),
       kept_links_(plan.kept_links),
       longest_short_wait_(LongestShortWait(plan)) {
   if (plan.programs) {

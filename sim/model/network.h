@@ -461,7 +461,7 @@ class Network {
   std::vector<FarLink> far_links_;
   core::Map<std::array<std::uint32_t, 3>, Segment> unacknowledged_;  // by sender, receiver and first number
   bool watches_arrivals_ = false;
-  bool probes_tail_ = true;  // false in the first edition of the model
+  bool probes_tail_ = true;
   std::vector<KeptLink> kept_links_;
   core::Map<std::array<std::uint32_t, 2>, Silence> silences_;  // by sender and receiver
   core::Duration longest_short_wait_{};

@@ -60,7 +60,7 @@ struct MachinePlan {
 // OCI Image Format Specification, "Image Configuration", StopSignal. It also applies to another command than the
 // image's.
 inline int StopSignalOf(const MachinePlan& plan) {
-  const int of_image = plan.root && plan.kernel.is_fifth_or_later() ? plan.root->settings.stop_signal : 0;
+  const int of_image = plan.root && !plan.kernel.quirks.ignores_image_settings ? plan.root->settings.stop_signal : 0;
   return of_image != 0 ? of_image : kTerminationSignal;
 }
 

@@ -151,9 +151,12 @@ inline void ListStalls(const std::shared_ptr<const StallList>& list, Plan& plan)
   plan.programs = programs;
 }
 
+// The nodes must be programs.
+inline const Quirks& QuirksOf(const Plan& plan) { return plan.programs->machines.front().kernel.quirks; }
+
 // A member that is down at the end of the storm stays down; see settle.h.
 inline bool KeepsNodesDown(const Plan& plan) {
-  return plan.core == Core::kQuorum && plan.programs && plan.programs->machines.front().kernel.is_sixth_or_later();
+  return plan.core == Core::kQuorum && plan.programs && !QuirksOf(plan).restarts_every_member;
 }
 
 inline bool HasServices(const Plan& plan) { return plan.programs && plan.programs->services; }

@@ -30,7 +30,6 @@ MAY_NAME_INVARIANTS = {
     "tools/comparing/pipeline_model.cc": "it translates the invariants of real collectors into those of the model",
     "tools/experiments/overwrite.cc": "only this invariant has forgotten the write that its sentence should name",
     "tools/findings/fix_check.cc": "no-crash is judged in every run, although a report may not list it",
-    "tools/experiments/released_edits.cc": "the released function Excuse applies only to progress",
     "tools/experiments/risky_settings.cc": "a setting names the invariants that it can break",
     "tools/experiments/validation.cc": "a scenario that names span-delivery must set max_dropped",
     "tools/findings/stored_signature.cc": "stored crashes and assertions have signatures of their own",

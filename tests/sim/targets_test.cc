@@ -99,7 +99,7 @@ TEST(Targets, EachRepetitionAddsAVictimWhileOneIsLeft) {
 
 TEST(Targets, OnlyACollisionChangesTheVictimsOfTheFirstEdition) {
   Cluster now, before;
-  before.plan.model_edition = kFirstModelEdition;
+  before.plan.quirks.repeats_victims = true;
   int collisions = 0;
   for (int window = 0; window < 100; ++window) {
     const Nodes old = before.Choose({"any", "any"}), victims = now.Choose({"any", "any"});

@@ -13,7 +13,7 @@ namespace tools {
 namespace readers {
 namespace {
 
-bool HasAudit(const sim::Plan& plan) { return plan.readers && plan.model_edition >= sim::kEditionOfAudit; }
+bool HasAudit(const sim::Plan& plan) { return plan.readers && !plan.quirks.lacks_audit; }
 
 core::Duration RepairsWithin(const sim::Plan& plan) {
   return sim::IsLossy(plan.peer) ? sim::AttemptsUnderLoss(plan.peer) * plan.patience : core::Duration{};

@@ -42,7 +42,7 @@ facts::DelaysCounted DelaysOf(const sim::Plan& plan, const sim::ServiceLevels& l
 bool HasLossesToJudge(const sim::Plan& plan, const sim::Report& report) {
   const sim::SpanAccount& account = *report.spans->account;
   const auto is_of_cluster = [](const auto& loss) { return loss.first.first == "cluster"; };
-  if (!plan.max_dropped || !plan.awaits_late_spans) return false;
+  if (!plan.max_dropped || plan.quirks.loses_given_up_spans) return false;
   if (account.unknown == 0 && std::ranges::none_of(account.lost, is_of_cluster)) return false;
   const auto own = std::ranges::find(report.monitors, kSpanDelivery, &sim::MonitorReport::name);
   return !report.violation ||
@@ -87,7 +87,7 @@ void ReportTiers(const sim::TierCounts& counts, sim::Report& report) {
 
 absl::Status CheckLimitOnDelays(const sim::Plan& plan) {
   const bool needs_copies = plan.max_delay && plan.delay_until == sim::kSpanStageNames.back();
-  if (!needs_copies || !plan.needs.answers || plan.model_edition < sim::kEditionOfWaits) return absl::OkStatus();
+  if (!needs_copies || !plan.needs.answers || plan.quirks.accepts_any_delay_until) return absl::OkStatus();
   return absl::InvalidArgumentError("expect.delay_until: only answers show which nodes of " + plan.protocol +
                                     " have a span. Use \"stored\", and limit the time until answers are whole with "
                                     "traces.readers.promise");

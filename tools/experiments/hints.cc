@@ -92,7 +92,8 @@ class ControlRuns {
     sim::Plan& plan = cured.scenario.plan;
     if (!report_.violation || plan.settles_until_done) return cured;
     plan.settles_until_done = true;
-    plan.follows_progress = false;  // its phase without loss would cure every seed, also those that keep the setting
+    plan.quirks.ignores_progress =
+        true;  // its phase without loss would cure every seed, also those that keep the setting
     return cured;
   }
 

@@ -40,7 +40,7 @@ Experiment Judging(Experiment experiment, const std::string& monitor) {
   if (invariants::HasTraits(monitor, invariants::kBackstop)) plan.until = monitor;
   plan.violates.clear();
   plan.pooled = false;
-  if (plan.workload.sent) plan.workload.tests_promises = true;  // an old file needs the counts too
+  if (plan.workload.sent) plan.quirks.overwrites_promises = false;  // an old file needs the counts too
   return experiment;
 }
 
@@ -52,7 +52,8 @@ Experiment Extended(Experiment experiment, core::Duration more) {
   plan.storm += more;
   plan.workload.sent.reset();
   plan.settle = std::max<core::Duration>(plan.settle, kUsualSettle);
-  plan.settles_until_done = plan.follows_progress = plan.awaits_late_spans = true;
+  plan.settles_until_done = true;
+  plan.quirks.ignores_progress = plan.quirks.loses_given_up_spans = false;
   return experiment;
 }
 

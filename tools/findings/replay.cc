@@ -38,10 +38,10 @@ void TryWithoutAlarms(const scenarios::Expected& expected, Experiment& experimen
                       Replayed& replayed) {
   const sim::Report& report = replayed.report;
   if (!report.violation || report.violation->event >= expected.event) return;
-  experiment.scenario.plan.has_alarms = false;
+  experiment.scenario.plan.quirks.lacks_alarms = true;
   absl::StatusOr<sim::Report> again = Run(experiment, {.seed = report.seed, .stop = stop});
   if (!Violates(again, expected.monitor) || !HasDigest(*again, expected)) {
-    experiment.scenario.plan.has_alarms = true;
+    experiment.scenario.plan.quirks.lacks_alarms = false;
     return;
   }
   replayed.sooner = report.violation;

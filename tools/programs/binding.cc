@@ -39,15 +39,14 @@ bool ServesWithoutFaults(const Job& job) {
          });
 }
 
-// Seed files of earlier editions keep their length.
 bool EndsWhenStuck(const sim::Plan& plan) {
   return plan.programs->settles_until_served && plan.workload.clients > 0 && plan.programs->maelstrom.empty() &&
-         !plan.programs->services && plan.programs->machines.front().kernel.is_fifth_or_later();
+         !plan.programs->services && !sim::programs::QuirksOf(plan).settles_although_stuck;
 }
 
 // An operation with only `begin` is given up when the faults end. Any other must be finished first.
 bool HasLongOperations(const sim::Plan& plan) {
-  const bool counts_all = !plan.programs->machines.front().kernel.is_fifth_or_later();
+  const bool counts_all = sim::programs::QuirksOf(plan).waits_for_all_operations;
   return std::ranges::any_of(plan.programs->operators, [counts_all](const sim::programs::OperatorPlan& member) {
     return std::ranges::any_of(member.operations, [counts_all](const sim::programs::OperationPlan& operation) {
       return counts_all || operation.stops || !operation.end.empty();
@@ -201,10 +200,10 @@ void CompleteSetup(Setup& setup) {
   // has nobody to share them with, and must keep them.
   const bool is_kafka = plan.programs->maelstrom == "kafka";
   setup.driver = std::make_unique<WorkloadDriver>(
-      plan, WorkloadDriver::Options{
-                TimeForFinalReads(plan), LongestTcpBackOff(plan),
-                is_kafka || plan.programs->maelstrom.empty() || plan.nodes == 1, is_kafka,
-                plan.programs->maelstrom.empty() && plan.programs->machines.front().kernel.is_sixth_or_later()});
+      plan,
+      WorkloadDriver::Options{TimeForFinalReads(plan), LongestTcpBackOff(plan),
+                              is_kafka || plan.programs->maelstrom.empty() || plan.nodes == 1, is_kafka,
+                              plan.programs->maelstrom.empty() && !sim::programs::QuirksOf(plan).final_reads_ask_once});
 }
 
 // The reports of the nodes and invariants count these facts.
@@ -261,7 +260,7 @@ void ReportPrograms(Cluster& cluster, sim::Report& report) {
   report.programs->ended_untested = !cluster.untested.empty();
   if (!cluster.untested.empty()) report.programs->evidence.push_back(UntestedBecause(cluster.untested));
   cluster.operations.AddTotals(report.programs->evidence);
-  if (!report.violation && !HasEarlierRules(cluster.setup.plan))
+  if (!report.violation && !sim::programs::QuirksOf(cluster.setup.plan).accepts_untried_operations)
     cluster.operations.AddShortfalls(report.programs->evidence);
   cluster.workload.Finish(report);
   if (cluster.fact_rules != nullptr) cluster.fact_rules->Finish(report);

@@ -280,7 +280,7 @@ void Computer::Obey(const sim::MachineOrder& order) {
 // Within the disk budget, the other members still have the data. So this one may refuse, but no answer may be wrong.
 void Computer::NoteLoss(std::string_view cause) {
   const sim::Plan& plan = cluster_.setup.plan;
-  if (plan.disk.budget != sim::DiskBudget::kQuorum || plan.programs->machines.front().kernel.is_first_edition())
+  if (plan.disk.budget != sim::DiskBudget::kQuorum || sim::programs::QuirksOf(plan).treats_loss_as_damage)
     return NoteDamage(cause);
   damage_ = cause;
   cluster_.damaged = Name() + " had " + std::string(cause) + " (injected)";

@@ -95,7 +95,7 @@ void Computer::Print(int stream, std::string_view bytes) {
   if (stream == sim::programs::kAssertionsStream) return assertions_.Read(bytes);
   if (stream == sim::programs::kOperatorStream) return task_.Print(bytes);
   if (stream == 1 && behaviour_->TakeOutput(bytes)) return;
-  if (is_member() && HasEarlierRules(cluster_.setup.plan)) cluster_.has_written = true;
+  if (is_member() && sim::programs::QuirksOf(cluster_.setup.plan).any_output_is_write) cluster_.has_written = true;
   console_.Print(stream, bytes, now().time_since_epoch(), [this, stream](const std::string& line) {
     output_.OnLine(stream, line, now().time_since_epoch());
     ObserveLine(line);

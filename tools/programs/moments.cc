@@ -78,7 +78,7 @@ void Computer::Observe(const sim::programs::FileAction& file) {
   const bool changes = file.action != Action::kSyncBegan && file.action != Action::kSynced;
   if (changes && !work_.installed) {  // otherwise `setup` has changed it
     output_.OnChange(file);
-    cluster_.has_written = cluster_.has_written || HasEarlierRules(cluster_.setup.plan);
+    cluster_.has_written = cluster_.has_written || sim::programs::QuirksOf(cluster_.setup.plan).any_output_is_write;
   }
   if (changes && now() < life_.recovers_until) Reach({.node = node_, .action = Action::kRecovering, .text = path});
 }

@@ -27,7 +27,8 @@ void Computer::PlanSetUp() {
   const std::uint32_t members = cluster_.setup.plan.nodes, client = FirstClientOf(cluster_.setup.plan);
   const auto add = [this](Work::Step step) { work_.steps.push_back(std::move(step)); };
   // A test relies on the set-up, so it waits even if the faults do not.
-  const bool only_test_waits = plan.attacks_first_start && plan.has_test && !HasEarlierRules(cluster_.setup.plan);
+  const bool only_test_waits =
+      plan.attacks_first_start && plan.has_test && !sim::programs::QuirksOf(cluster_.setup.plan).tests_skip_set_up;
   const bool is_application =
       cluster_.setup.job.traffic && node_ >= sim::programs::FirstApplicationOf(cluster_.setup.plan);
   if (node_ == client && only_test_waits) {
@@ -215,7 +216,7 @@ bool Computer::Install() {
 // A program's only node repeats its `bootstrap`. The first of several does not, since that could form a second cluster.
 void Computer::BeginRejoining() {
   const sim::Plan& plan = cluster_.setup.plan;
-  if (!is_member() || HasEarlierRules(plan) || cluster_.joined < node_) return;
+  if (!is_member() || sim::programs::QuirksOf(plan).wiped_members_skip_rejoin || cluster_.joined < node_) return;
   const auto group = std::ranges::find(plan.programs->groups, node_, &sim::programs::GroupPlan::first);
   if (group != plan.programs->groups.end() && group->nodes > 1 && cluster_.joined > node_) {
     if (!plan.programs->operators[node_ + 1].after_start.empty())

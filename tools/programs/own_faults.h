@@ -22,8 +22,4 @@ inline bool IsOwnFault(const sim::Plan& plan, std::uint32_t place) {
   return plan.windows ? !plan.faults.empty() : place < plan.typed_faults;
 }
 
-// A seed file of an earlier kernel edition keeps its course and its verdict. So it is spared the later rules for
-// signals, output, operations, wiped members and tests.
-inline bool HasEarlierRules(const sim::Plan& plan) { return plan.programs->machines.front().kernel.edition < 3; }
-
 }  // namespace tools::programs

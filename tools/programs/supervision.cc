@@ -58,7 +58,8 @@ void Computer::Supervise(sim::programs::Exit exit) {
   // A script turns its child's signal into a status, and no excuse for that status covers the signal.
   const bool gives_up = exit.signal == 0 && exit.code != 0 && !console_.HasPanicked(now().time_since_epoch());
   const std::string cut_off_by = gives_up ? FaultThatCutsOff() : "";
-  const bool is_excused = !HasEarlierRules(plan) && !(life_.excuse.empty() && cut_off_by.empty());
+  const bool is_excused =
+      !sim::programs::QuirksOf(plan).blames_excused_exits && !(life_.excuse.empty() && cut_off_by.empty());
   core::Details details = DetailsOf(exit);
   if (!is_excused && (!ended_well || ServesClients(plan, node_))) crashed_process_.reset();
   if (ended_well && life_.excuse.empty() && !ServesClients(plan, node_)) return;
@@ -116,7 +117,7 @@ bool Computer::LetBehaviourJudge(sim::programs::Exit exit) {
 // instruction, which raises SIGILL, is another one if the program has just complained. SIGTERM is a reason for neither.
 bool Computer::IsInexcusable(int signal) const {
   constexpr int kIllegal = 4, kAbort = 6, kBus = 7, kArithmetic = 8, kSegmentation = 11;  // signal(7), for x86-64
-  if (HasEarlierRules(cluster_.setup.plan)) return false;
+  if (sim::programs::QuirksOf(cluster_.setup.plan).accepts_any_signal) return false;
   if (life_.terminated && sim::programs::NameOfSignal(signal) == StopSignal()) return false;
   if (signal == kSegmentation || signal == kBus || signal == kArithmetic) return true;
   if (life_.excuse.empty()) return signal == kAbort || signal == kIllegal;
@@ -153,7 +154,7 @@ bool Computer::IsStartingUp() const {
 bool Computer::StartsUnderAnotherSeed() {
   constexpr std::uint64_t kSeeds = 12;
   const sim::programs::ProgramsPlan& plan = *cluster_.setup.plan.programs;
-  if (plan.is_control || !plan.machines.front().kernel.is_portable()) return false;
+  if (plan.is_control || sim::programs::QuirksOf(cluster_.setup.plan).tries_no_other_start) return false;
   for (std::uint64_t seed = 1; seed <= kSeeds && !cluster_.may_start_well; ++seed) {
     const absl::StatusOr<sim::Report> control = RunCalmly(cluster_.setup, seed);
     cluster_.may_start_well = control.ok() && !control->violation && control->cut_short.empty();
@@ -164,7 +165,7 @@ bool Computer::StartsUnderAnotherSeed() {
 // A lone test reports it together with its result.
 void Computer::ReadSanitizerReport(const std::string& line) {
   const sim::Plan& plan = cluster_.setup.plan;
-  if (!plan.programs->machines.front().kernel.is_portable() || sim::programs::IsLoneTest(plan) ||
+  if (sim::programs::QuirksOf(plan).ignores_sanitizer_reports || sim::programs::IsLoneTest(plan) ||
       !life_.reports.Read(line, components_))
     return;
   Announce(facts::LibraryFailed{

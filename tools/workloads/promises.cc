@@ -60,8 +60,8 @@ bool HasStruck(const std::string& kind, const sim::Plan& plan, const sim::Report
 
 Promises::Promises(const sim::Plan& plan)
     : plan_(plan),
-      are_tested_(plan.workload.tests_promises && (plan.windows || !plan.faults.empty())),
-      keeps_samples_(plan.programs && plan.programs->machines.front().kernel.is_fifth_or_later()),
+      are_tested_(!plan.quirks.overwrites_promises && (plan.windows || !plan.faults.empty())),
+      keeps_samples_(plan.programs && !sim::programs::QuirksOf(plan).keeps_few_keys),
       next_sample_(kFirstSample),
       last_register_(plan.workload.mix.keys) {}
 

@@ -18,7 +18,7 @@ constexpr std::size_t kMostAsyncContexts = 1024;
 
 // The id is the address of a ring that libraries may read. It lacks its magic number, so they make the call instead.
 Result SetUpAsync(Call& call) {
-  if (call.context.settings.is_first_edition()) return -ENOSYS;
+  if (call.context.settings.quirks.lacks_async_io) return -ENOSYS;
   const auto events = static_cast<std::uint32_t>(call[0]);
   if (call.memory().Get<Address>(call[1]) != 0 || events == 0) return -EINVAL;
   if (events > kMostAsyncEvents || call.process.completions.size() == kMostAsyncContexts) return -EAGAIN;
@@ -39,7 +39,7 @@ std::vector<Completion>& CompletionsOf(Call& call) {
 Result DestroyAsync(Call& call) {
   CompletionsOf(call);
   call.process.completions.erase(call[0]);
-  if (call.context.settings.edition >= 3) ++call.context.changes;
+  if (!call.context.settings.quirks.destroys_async_io_unnoticed) ++call.context.changes;
   return call.thread.cpu->Native(SYS_munmap, {call[0], kPageBytes});
 }
 

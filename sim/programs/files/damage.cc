@@ -26,7 +26,7 @@ struct NamedFile {
   [[nodiscard]] std::string Path() const { return files::FromNodeFolder(folder->PathOfEntry(name)); }
 };
 
-// A file appears once for each of its names. Before edition 3, each appearance has the name that was used last.
+// A file appears once for each of its names. With Quirks::forgets_hard_links, each has the name that was used last.
 std::vector<NamedFile> FilesToDamage(const files::State& state, std::string_view pattern) {
   std::vector<NamedFile> found, waiting;
   for (const auto& [path, volume] : state.volumes) waiting.push_back({volume->parent.lock(), volume->name, volume});

@@ -104,7 +104,7 @@ void Disk::SetAttributes(Inode& inode, Attributes attributes) {
 
 Duration Disk::Stamp() const {
   using Tick = std::chrono::duration<std::int64_t, std::ratio<1, 250>>;  // Debian's CONFIG_HZ
-  return context_.settings.is_first_edition() ? context_.wall() : std::chrono::floor<Tick>(context_.wall());
+  return context_.settings.quirks.has_exact_file_times ? context_.wall() : std::chrono::floor<Tick>(context_.wall());
 }
 
 void Disk::Touch(Inode& inode) {

@@ -16,7 +16,7 @@ files::InodeRef FileSystem::State::MakeInode(files::Store store, mode_t mode) {
   if (usage.own_inodes() == files::kMostInodes) throw Errno{ENOSPC};
   auto inode = std::make_shared<files::Inode>(store, mode, ++last_inode, &usage);
   inode->accessed = inode->modified = inode->changed = disk.Stamp();
-  inode->tracks_links = context.settings.edition >= 3 && !inode->is_folder();
+  inode->tracks_links = !context.settings.quirks.forgets_hard_links && !inode->is_folder();
   return inode;
 }
 

@@ -158,7 +158,8 @@ void Host::NoteOpened(const Inode& file) {
   const auto lies_in = [&](const char* folder) { return LiesIn(file.host_path, folder); };
   const bool is_of_application =
       plan_.root && !plan_.root->name.empty() && std::ranges::none_of(kFoldersOfSystem, lies_in);
-  const bool is_named = context_.settings.is_portable() && std::ranges::count(plan_.command, file.host_path) > 0;
+  const bool is_named =
+      !context_.settings.quirks.shows_real_machine && std::ranges::count(plan_.command, file.host_path) > 0;
   input.is_code = is_beside || is_of_application || is_named || IsOfScenario(file.host_path);
   for (const std::string_view end : {".jar", ".class", "/lib/modules", ".py", ".pyc", ".zip", ".js", ".mjs", ".cjs",
                                      ".wasm", ".rb", ".pl", ".pm", ".lua", ".sh", ".beam", ".dll"}) {
@@ -173,7 +174,7 @@ void Host::NoteMapped(const Inode& file) {
 }
 
 std::string Host::NameOf(const std::string& real_path) const {
-  if (!context_.settings.is_portable() && !scenario_.folder.empty() && LiesIn(real_path, scenario_.folder))
+  if (context_.settings.quirks.shows_real_machine && !scenario_.folder.empty() && LiesIn(real_path, scenario_.folder))
     return std::string(kScenarioFolder) + real_path.substr(scenario_.folder.size());
   const auto mapped = mapped_names_.find(real_path);
   return mapped == mapped_names_.end() ? real_path : mapped->second;

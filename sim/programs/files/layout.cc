@@ -149,7 +149,7 @@ void Boot(State& state) {
   if (state.plan.root) AddVolumesOfImage(state);
   // A volume may have hidden the file, and a failed assertion would then go unheard.
   const InodeRef assertions = Walk(state, nullptr, state.root, kAssertionsFile, LastLink::kFollow).inode;
-  if (assertions || !state.context.settings.is_portable()) return;
+  if (assertions || state.context.settings.quirks.volumes_hide_assertions) return;
   Install(state, kAssertionsFolder, Store::kMemory, kFolderMode);
   Install(state, kAssertionsFile, Store::kMemory, S_IFREG | 0644).takes_assertions = true;
 }

@@ -125,7 +125,7 @@ Result OpenFile::WriteToCache(Call& call, const Buffers& buffers, std::uint64_t 
 bool OpenFile::IsMisaligned(std::uint64_t offset, const Buffers& buffers) const {
   if ((flags & O_DIRECT) == 0 || inode->store != Store::kDisk) return false;
   return (offset | buffers.size()) % kSectorBytes != 0 ||
-         (!context.settings.is_first_edition() && !buffers.AreAligned(kSectorBytes));
+         (!context.settings.quirks.allows_unaligned_buffers && !buffers.AreAligned(kSectorBytes));
 }
 
 std::uint64_t OpenFile::Origin(int whence) const {

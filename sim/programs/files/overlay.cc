@@ -12,7 +12,7 @@ InodeRef FindRealFile(State& state, Inode& folder, const std::string& name) {
   own->host_path = real->host_path;
   own->host_contents = real->host_contents;
   own->host_size = real->host_size;
-  if (state.context.settings.is_sixth_or_later()) {
+  if (!state.context.settings.quirks.checkout_lacks_blocks) {
     own->is_of_checkout = true;
     own->number = real->number;  // as a listing has shown it
     ++own->usage->of_checkout;

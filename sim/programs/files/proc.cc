@@ -104,7 +104,7 @@ std::string StatusText(Call& call, Thread& thread) {
                     "Cpus_allowed:\t1\nCpus_allowed_list:\t0\nMems_allowed:\t1\nMems_allowed_list:\t0\n"
                     "voluntary_ctxt_switches:\t0\nnonvoluntary_ctxt_switches:\t0\n",
                     process.threads.size(), thread.mask,
-                    call.context.settings.is_first_edition() ? "" : DispositionsText(process).c_str());
+                    call.context.settings.quirks.hides_signal_dispositions ? "" : DispositionsText(process).c_str());
 }
 
 std::string MappedName(const State& state, const Mapping& mapping) {
@@ -136,7 +136,7 @@ std::string MapsText(Call& call, Thread& thread) {
   const State& state = StateOf(call);
   std::string text;
   const std::vector<Mapping> real = thread.cpu->Mappings();
-  for (const Mapping& mapping : call.context.settings.is_portable() ? PortableMappings(real) : real) {
+  for (const Mapping& mapping : call.context.settings.quirks.shows_real_machine ? real : PortableMappings(real)) {
     const std::string name = MappedName(state, mapping);
     if (name.starts_with("[v")) continue;  // the real kernel's own pages
     if (mapping.begin == Image::kNameAddress) continue;
@@ -248,7 +248,7 @@ void ListThread(ProcListing& listing) {
   listing.AddFile("statm", [](Call&, Thread&) {
     return Printed("%lu %lu 0 0 0 0 0\n", kVirtualBytes / kPageBytes, kResidentBytes / kPageBytes);
   });
-  if (listing.call.context.settings.is_first_edition()) return;
+  if (listing.call.context.settings.quirks.has_few_system_files) return;
   listing.AddLink("net", "/proc/net");
   listing.AddFile("environ", StringsText<&Inherited::environment>);
   listing.AddFile("smaps", MapsText<true>);
@@ -256,7 +256,7 @@ void ListThread(ProcListing& listing) {
     return std::string(
         "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n");
   });
-  if (listing.call.context.settings.has_true_auxiliary_vector())
+  if (!listing.call.context.settings.quirks.has_false_auxiliary_vector)
     listing.AddFile("auxv", [](Call&, Thread& thread) { return thread.process.auxiliary_vector; });
 }
 

@@ -84,8 +84,8 @@ Result StatFileSystem(Call& call, const Place& place) {
   if (of_host || (place.inode && place.inode->writable())) {
     const Usage usage = of_host ? Usage{} : *place.inode->usage;
     const KernelPlan& settings = call.context.settings;
-    const bool is_full =
-        place.inode->store == Store::kDisk && !settings.is_first_edition() && call.context.hardware.DiskIsFull();
+    const bool is_full = place.inode->store == Store::kDisk && !settings.quirks.full_disk_shows_free_space &&
+                         call.context.hardware.DiskIsFull();
     answer.f_blocks = settings.disk_bytes / kPageBytes;
     answer.f_bfree = answer.f_bavail = is_full ? 0 : Range{usage.space, settings.disk_bytes}.size() / kPageBytes;
     answer.f_files = kMostInodes;

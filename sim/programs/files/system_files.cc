@@ -54,7 +54,7 @@ constexpr FixedText kKernelTexts[] = {
     {"/sys/kernel/mm/transparent_hugepage/hpage_pmd_size", "2097152\n"},
 };
 
-// The first edition of the kernel lacks these.
+// These are missing with Quirks::has_few_system_files.
 constexpr FixedText kLaterTexts[] = {
     {"/proc/diskstats", " 254      16 vdb 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0 0\n"},
     {"/proc/net/dev",
@@ -159,7 +159,8 @@ void InstallSetting(State& state, const char* path, std::string_view text) {
 // Empty: the programs have no root of their own, or it lacks the file.
 std::string TextInRoot(State& state, const char* path) {
   constexpr std::uint64_t kMostBytes = 16 << 20;
-  const bool has_root = state.plan.root && !state.plan.root->name.empty() && state.context.settings.is_fifth_or_later();
+  const bool has_root =
+      state.plan.root && !state.plan.root->name.empty() && !state.context.settings.quirks.ignores_image_settings;
   const std::string real = has_root ? state.host.Resolve(path) : "";
   if (real.empty()) return "";
   const auto apart = std::make_shared<Inode>(Store::kHost, S_IFDIR, std::uint64_t{0}, nullptr);
@@ -220,7 +221,7 @@ void InstallSystemFiles(State& state) {
   InstallKernelFile(state, "/proc/sys/kernel/random/uuid").generate = UuidText;
   InstallKernelFile(state, "/proc/sys/kernel/random/boot_id").generate = BootIdText;
   InstallIdentity(state);
-  if (state.context.settings.is_first_edition()) return;
+  if (state.context.settings.quirks.has_few_system_files) return;
   for (const auto& [path, text] : kLaterTexts) InstallKernelFile(state, path).text = text;
   InstallKernelFile(state, "/proc/net/route").text = Printed(
       "Iface\tDestination\tGateway \tFlags\tRefCnt\tUse\tMetric\tMask\t\tMTU\tWindow\tIRTT\n"
@@ -231,7 +232,7 @@ void InstallSystemFiles(State& state) {
   InstallKernelFile(state, "/proc/net/udp").generate = SocketsText<AF_INET, SOCK_DGRAM>;
   InstallKernelFile(state, "/proc/net/udp6").generate = SocketsText<AF_INET6, SOCK_DGRAM>;
   InstallKernelFile(state, "/proc/net/unix").generate = SocketsText<AF_UNIX, 0>;
-  if (state.context.settings.edition >= 3)
+  if (!state.context.settings.quirks.has_small_semaphore_sets)
     InstallKernelFile(state, "/proc/sys/kernel/sem").text = "32000\t8000000\t500\t32000\n";
 }
 

@@ -94,7 +94,7 @@ Result SleepOnClock(Call& call) {
 // The scheduler draws the next thread. Now and then the caller waits for a tick, so time passes for a loop that yields.
 Result Yield(Call& call) {
   constexpr std::uint64_t kYieldsPerTick = 32;
-  if (!call.retried && !call.context.settings.is_first_edition() && ++call.thread.yields % kYieldsPerTick != 0)
+  if (!call.retried && !call.context.settings.quirks.every_yield_waits && ++call.thread.yields % kYieldsPerTick != 0)
     return 0;
   call.SetTimeout(Duration(1));
   return call.timed_out() ? 0 : call.Block(OnSignal::kKeepWaiting);

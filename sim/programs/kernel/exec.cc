@@ -127,15 +127,16 @@ void ReplaceImage(Call& call, int folder, const std::string& path, int flags, Im
   const FileRef binary =
       FindBinary(call, call.kernel.files.OpenExecutable(call, folder, path, flags), path, image.arguments);
   image.backing = BackingOf(*binary);
-  image.has_fixed_processor = call.context.settings.is_portable();
-  image.has_fixed_layout = call.context.settings.is_portable() || call.kernel.plan.root;
-  image.has_raw_clock = call.context.settings.is_sixth_or_later();
+  const Quirks& quirks = call.context.settings.quirks;
+  image.has_fixed_processor = !quirks.shows_real_machine;
+  image.has_fixed_layout = !quirks.shows_real_machine || call.kernel.plan.root;
+  image.has_raw_clock = !quirks.vdso_lacks_raw_clock;
   image.stops_at_locks = call.kernel.plan.threads.stall_at_locks != Ratio{} && !call.process.is_of_task;
   const FileRef interpreter = OpenInterpreter(call, image);
   if (interpreter) image.interpreter = BackingOf(*interpreter);
   call.context.FillRandom(image.random);
-  image.traps_cpuid = !call.context.settings.is_first_edition();
-  if (call.context.settings.has_true_auxiliary_vector()) image.name = ExecutedName(folder, path);
+  image.traps_cpuid = !quirks.never_traps_cpuid;
+  if (!quirks.has_false_auxiliary_vector) image.name = ExecutedName(folder, path);
   std::unique_ptr<Cpu> cpu = call.kernel.loader.Load(image);
   if (const rlim_t stack = call.process.limits[RLIMIT_STACK].rlim_cur; stack > kStackBytes) cpu->LimitStack(stack);
 
@@ -167,7 +168,7 @@ std::vector<std::string> EnvironmentOf(const MachinePlan& plan) {
                                "ANTITHESIS_SDK_LOCAL_OUTPUT=" + std::string(kAssertionsFile),
                                "ANTITHESIS_OUTPUT_DIR=" + std::string(kAssertionsFolder)};
   // LeakSanitizer would trace its own process, which has a tracer already. AddressSanitizer reads this variable too.
-  if (plan.kernel.is_portable()) all.emplace_back("LSAN_OPTIONS=detect_leaks=0");
+  if (!plan.kernel.quirks.keeps_leak_sanitizer) all.emplace_back("LSAN_OPTIONS=detect_leaks=0");
   for (const std::string& entry : plan.environment) {
     const std::string name = entry.substr(0, entry.find('=')) + "=";
     const auto same = std::ranges::find_if(all, [&](const std::string& other) { return other.starts_with(name); });

@@ -75,7 +75,8 @@ Result LockFutex(Call& call, bool waits) {
 }
 
 Result UnlockFutex(Call& call) {
-  if (call.context.settings.is_first_edition()) return -ENOSYS;  // glibc then does without priority inheritance
+  if (call.context.settings.quirks.lacks_priority_inheritance)
+    return -ENOSYS;  // glibc then does without priority inheritance
   if (static_cast<int>(call.memory().Get<std::uint32_t>(call[0]) & FUTEX_TID_MASK) != call.thread.id) return -EPERM;
   call.memory().Put(call[0], 0);
   call.kernel.futexes.Wake(FutexAt(call, 0), INT_MAX);

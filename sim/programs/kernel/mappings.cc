@@ -35,7 +35,7 @@ Result MapMemory(Call& call) {
   if (backing < 0) return backing;
   // mprotect(2): the file's open mode decides. Looking for stores is costly, so that waits until the program asks.
   const bool may_write_later =
-      is_shared && mode == O_RDWR && !written_through && !call.context.settings.is_first_edition();
+      is_shared && mode == O_RDWR && !written_through && !call.context.settings.quirks.misses_stores_after_mprotect;
   if (may_write_later && !std::exchange(call.process.traps_protection, true)) call.thread.cpu->TrapProtection();
   if ((call[2] & PROT_EXEC) != 0 && file.Name().ends_with("/libjvm.so")) call.thread.cpu->WatchGeneratedCode();
   return call.thread.cpu->Map(arguments, static_cast<int>(backing), written_through || may_write_later);
@@ -73,7 +73,7 @@ Result CopyBetweenProcesses(Call& call) {
   Buffers to = Buffers::FromVector(call.memory(), call[3], call[4]).In(*other.threads.front()->cpu);
   if (call.number == SYS_process_vm_readv) std::swap(from, to);
   std::string bytes(std::min({from.size(), to.size(), kMostAtOnce}), '\0');
-  if (call.context.settings.edition >= 3) return static_cast<Result>(CopyUntilFault(from, to, bytes));
+  if (!call.context.settings.quirks.copies_all_or_nothing) return static_cast<Result>(CopyUntilFault(from, to, bytes));
   from.Read(0, bytes);
   to.Write(0, bytes);
   return std::ssize(bytes);

@@ -158,7 +158,7 @@ Thread& AddProcess(Kernel& kernel) {
   process.limits.fill({RLIM_INFINITY, RLIM_INFINITY});
   process.limits[RLIMIT_CORE].rlim_cur = 0;
   process.limits[RLIMIT_STACK] = {kStackBytes,
-                                  kernel.context.settings.is_first_edition() ? kStackBytes : RLIM_INFINITY};
+                                  kernel.context.settings.quirks.has_fixed_stack_limit ? kStackBytes : RLIM_INFINITY};
   process.limits[RLIMIT_NOFILE] = {1024, 65536};
   return thread;
 }

@@ -28,7 +28,7 @@ constexpr Duration kLongestRest = std::chrono::milliseconds(5);
 constexpr Duration kBootTime = std::chrono::seconds(100);
 constexpr Duration kSmallestStep = std::chrono::milliseconds(1);  // of the wall clock; less is slewing
 
-// The digest leaves these results out. In early editions the real kernel places the mappings, and an unrelated new
+// The digest leaves these results out. With a quirk the real kernel places the mappings, and an unrelated new
 // file makes a listing longer. If the program acts on such a difference, its later calls show it.
 bool RevealsRealMachine(std::uint64_t call) {
   return call == SYS_mmap || call == SYS_shmat || call == SYS_getdents || call == SYS_getdents64;
@@ -84,16 +84,16 @@ class ScheduledMachine final : public Machine {
   void StartTask(const std::vector<std::string>& words) override { task_ = Launch(words, true); }
   void KillTasks() override { KillIf(&Process::is_of_task); }
   void Reconfigure(const MachinePlan& plan) override {
-    const bool is_earlier_edition = context_.settings.edition < 3;
+    const Quirks& quirks = context_.settings.quirks;
     const bool is_other_program = plan.command != kernel_.plan.command || plan.environment != kernel_.plan.environment;
-    if (is_earlier_edition || is_disk_new_) kernel_.files.SyncAll();
+    if (quirks.reconfiguring_syncs || is_disk_new_) kernel_.files.SyncAll();
     kernel_.files.Update(plan.files);
     kernel_.plan.files = plan.files;
     kernel_.plan.command = plan.command;
     kernel_.plan.environment = plan.environment;
     kernel_.plan.working_folder = plan.working_folder;
     if (std::exchange(kernel_.plan.root, plan.root) != plan.root) return kernel_.files.ChangeRoot();
-    if (is_other_program && !is_earlier_edition) kernel_.files.ShowNamedFiles();
+    if (is_other_program && !quirks.hides_new_commands_files) kernel_.files.ShowNamedFiles();
   }
 
   void Receive(std::uint32_t from, const Packet& packet) override { kernel_.network.Receive(from, packet); }

@@ -13,7 +13,7 @@ namespace {
 
 constexpr int kLargestSemaphore = 32'767;           // SEMVMX
 constexpr int kMostSemaphoresOfSet = 32'000;        // SEMMSL
-constexpr int kMostSemaphoresOfOldSet = 250;        // before Linux 3.19, and before edition 3
+constexpr int kMostSemaphoresOfOldSet = 250;        // before Linux 3.19
 constexpr std::size_t kMostSemaphores = 8'000'000;  // SEMMNS; lower than Linux's, to bound the memory
 constexpr std::uint64_t kMostOperations = 500;      // SEMOPM
 
@@ -25,7 +25,8 @@ std::size_t CountSemaphores(const Semaphores& sets) {
 
 Result GetSemaphores(Call& call) {
   const int count = call.Int(1);
-  const int most = call.context.settings.edition >= 3 ? kMostSemaphoresOfSet : kMostSemaphoresOfOldSet;
+  const int most =
+      call.context.settings.quirks.has_small_semaphore_sets ? kMostSemaphoresOfOldSet : kMostSemaphoresOfSet;
   if (count < 0 || count > most) return -EINVAL;
   bool is_new = false;
   const int id = call.kernel.semaphores.Get(call.Int(0), call.Int(2), is_new);

@@ -218,7 +218,7 @@ Result SetPolicy(Call& call, int policy, Address priority) {
   Thread* const thread = ScheduledThread(call);
   if (IsRealTime(policy)) return -EPERM;
   if (policy < 0 || call.memory().Get<int>(priority) != 0) return -EINVAL;
-  if (thread == nullptr || call.context.settings.edition < 3) return 0;
+  if (thread == nullptr || call.context.settings.quirks.ignores_scheduling_policies) return 0;
   const int plain = policy & ~SCHED_RESET_ON_FORK;
   if (plain != SCHED_OTHER && plain != SCHED_BATCH && plain != SCHED_IDLE) return -EINVAL;
   thread->policy = policy;

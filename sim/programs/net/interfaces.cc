@@ -174,7 +174,7 @@ class NetlinkSocket final : public QueueSocket {
       if (type == RTM_GETADDR && family != AF_INET6) Reply(request, RTM_NEWADDR, DescribeAddress(interface));
       if (type == RTM_GETROUTE && family != AF_INET6) Reply(request, RTM_NEWROUTE, DescribeRoute(interface));
     }
-    if (type == RTM_GETADDR && family != AF_INET && !context.settings.is_first_edition())
+    if (type == RTM_GETADDR && family != AF_INET && !context.settings.quirks.lacks_ipv6)
       Reply(request, RTM_NEWADDR, DescribeIpv6Loopback());
     Reply(request, NLMSG_DONE, BytesOf(0));
   }

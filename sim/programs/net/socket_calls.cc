@@ -28,7 +28,7 @@ FileRef MakeRequestedSocket(Call& call) {
   if (type < 0 || type > SOCK_PACKET) throw Errno{EINVAL};
   switch (call.Int(0)) {
     case AF_INET6:
-      if (call.context.settings.is_first_edition()) throw Errno{EAFNOSUPPORT};
+      if (call.context.settings.quirks.lacks_ipv6) throw Errno{EAFNOSUPPORT};
       [[fallthrough]];
     case AF_INET:
       return MakeIpSocket(stack, call.Int(0), type, protocol);
@@ -38,7 +38,8 @@ FileRef MakeRequestedSocket(Call& call) {
       return MakeUnixSocket(stack, is_datagram ? SOCK_DGRAM : type);
     case AF_NETLINK:
       if (!is_datagram) throw Errno{ESOCKTNOSUPPORT};
-      if (protocol != NETLINK_ROUTE && (protocol != NETLINK_SOCK_DIAG || call.context.settings.is_first_edition()))
+      if (protocol != NETLINK_ROUTE &&
+          (protocol != NETLINK_SOCK_DIAG || call.context.settings.quirks.lacks_socket_diagnostics))
         throw Errno{EPROTONOSUPPORT};
       return MakeNetlinkSocket(stack, type, protocol);
     default:

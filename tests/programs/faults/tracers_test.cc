@@ -136,7 +136,7 @@ TEST_F(Tracers, StallsAtLocksAreTheSame) {
 
 TEST_F(Tracers, AnEarlierEditionStaysUnderPtrace) {
   MachinePlan plan = Rogue("unmap", std::bit_cast<Address>(&variable) / kPageBytes * kPageBytes);
-  plan.kernel.edition = 3;
+  plan.kernel.quirks = {.edition = 3};
   EXPECT_THAT(UnderBoth(plan), HasSubstr("exit 0, signal 0"));
 }
 

@@ -21,7 +21,7 @@ std::string RemoveByFault(FileMachine& machine, std::string_view pattern) {
 TEST(HardLinks, DamageFindsAFileAfterTheFolderOfItsLastLinkIsGone) {
   for (const std::uint32_t edition : {2U, kKernelEdition}) {
     MachinePlan plan = OnOrderedDisk();
-    plan.kernel.edition = edition;
+    plan.kernel.quirks = {.edition = edition};
     FileMachine machine(plan);
     MakeBackup(machine);
     machine.Do(SYS_unlink, "backup/table");

@@ -45,7 +45,7 @@ TEST(TracedMachine, TheSeedDecidesScheduleAndRandomness) {
 TEST(TracedMachine, TheSecondEditionKeepsItsAuxiliaryVector) {
   MachinePlan plan = Shell("LD_SHOW_AUXV=1 /bin/true; test -e /proc/self/auxv; echo missing=$?");
   EXPECT_THAT(LoneMachine(plan).RunFor(), testing::ContainsRegex("AT_EXECFN: +/bin/true\n.*missing=0"));
-  plan.kernel.edition = 2;
+  plan.kernel.quirks = {.edition = 2};
   EXPECT_THAT(LoneMachine(plan).RunFor(), testing::ContainsRegex("AT_EXECFN: +/dev/fd/0\n.*missing=1"));
 }
 
@@ -62,7 +62,7 @@ TEST(TracedMachine, CpuidHidesRdrandAlwaysAndInEarlyEditionsWhereItCanBeTrapped)
   const auto has = [&](const char* flag) { return flags.str().find(flag) != std::string::npos; };
   MachinePlan plan = PlanToRun({GUESTS "/chance"});
   EXPECT_THAT(LoneMachine(plan).RunFor(), testing::HasSubstr("lacks rdrand"));
-  plan.kernel.edition = 2;
+  plan.kernel.quirks = {.edition = 2};
   EXPECT_THAT(LoneMachine(plan).RunFor(),
               testing::HasSubstr(has(" rdrand") && !has(" cpuid_fault") ? "has rdrand" : "lacks rdrand"));
 }

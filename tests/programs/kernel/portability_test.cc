@@ -26,7 +26,7 @@ TEST(Portability, TheProcessorIsTheSameWithAndWithoutTrapping) {
 
 TEST(Portability, AnEarlierEditionKeepsTheRealProcessor) {
   MachinePlan plan = PlanToRun({GUESTS "/surveyor"});
-  plan.kernel.edition = 3;
+  plan.kernel.quirks = {.edition = 3};
   EXPECT_THAT(LoneMachine(plan).RunFor(),
               testing::AllOf(testing::HasSubstr("a20f"), testing::Not(testing::HasSubstr("simulated"))));
 }

@@ -43,7 +43,7 @@ TEST(Help, VerboseIsDescribedOnlyWhereItHasAnEffectButAcceptedEverywhere) {
   here.Exits(0, "doctor --verbose");
 }
 
-TEST(Size, IsStillAcceptedBySweep) {
+TEST(Size, IsNoPartOfSweep) {
   const Workspace here;
   const std::string arguments =
       " " FAULTLINE_SOURCE_DIR "/docs/examples/collector/*.yaml --rate 100 --ask steady --seed 1";

@@ -95,7 +95,7 @@ void ClientProgram::BeginWaiting() {
   current_ = task;
   const std::uint32_t node = core::Number(task->request.node);
   // The write that `ready` waits for is small. A server that fails on a large value has a bug, and no wrong setting.
-  const bool is_small = task->id.sequence == 0 && plan_.programs->machines.front().kernel.is_fifth_or_later();
+  const bool is_small = task->id.sequence == 0 && !sim::programs::QuirksOf(plan_).first_write_may_be_large;
   WriteLine(
       absl::StrCat(R"({"id":)", task->id.sequence, ",", Begin(*task), R"(,"node":"n)", node, R"(","address":")",
                    sim::programs::IpText(sim::programs::IpOf(node, plan_.programs->machines.front().kernel.first_ip)),

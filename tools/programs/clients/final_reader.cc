@@ -60,7 +60,7 @@ void FinalReader::OnAsked(core::TrueTime now) {
   const core::Duration silence = plan_.nodes > 1 ? LongestTcpBackOff(plan_) : core::Duration{};
   rules_.times = {TimeForFinalReads(plan_), IsStrict() ? core::Duration{} : plan_.patience, plan_.patience,
                   core::TrueTime{plan_.storm + aftermath_ + silence}};
-  rules_.times.asks_again = plan_.programs->machines.front().kernel.is_sixth_or_later();
+  rules_.times.asks_again = !sim::programs::QuirksOf(plan_).final_reads_ask_once;
   rules_.times.takes_refusals_at_once = IsStrict() || !HasFaults(plan_);
   for (FinalReadRules::Server& server : rules_.servers)
     server.is_excused = evidence_.IsExcused(core::Number(server.node));

@@ -34,9 +34,8 @@ class ModelClient final : public ClientProgram {
     return text;
   }
 
-  // Seed files from before 0.3.0 tested by a read, which their history omits.
   [[nodiscard]] bool IsReadyAfterRead() const {
-    return plan().programs->machines.front().kernel.edition < 3 && driver_.Look(0).function != Function::kDequeue;
+    return sim::programs::QuirksOf(plan()).is_ready_after_read && driver_.Look(0).function != Function::kDequeue;
   }
 
   Request FirstRequest() override {

@@ -69,7 +69,7 @@ class TestProgram final : public Program {
   void ReportFailure(const Ending& ending) {
     const std::string exits = WordsOf(acts::Exits{ending.exit});
     std::string what = "fails the test: it " + exits;
-    if (!HasEarlierRules(setup_.plan)) {
+    if (!sim::programs::QuirksOf(setup_.plan).takes_tests_at_their_word) {
       ThrowIfServersAreBlameless(ending, exits);
       TakeNamesFromJUnit();
       if (const std::string names = failed_.Names(); !names.empty()) what += "; failed: " + names;
@@ -193,7 +193,7 @@ class TestWorkload final : public Workload {
   }
 
   void Finish(sim::Report& report) override {
-    if (!passed_ || HasEarlierRules(setup_.plan)) return;
+    if (!passed_ || sim::programs::QuirksOf(setup_.plan).takes_tests_at_their_word) return;
     const TestTiming timing{setup_.plan, report, *passed_};
     std::string why = timing.WhyLate();
     if (passed_->ending.is_before_faults && HasFaults(setup_.plan))

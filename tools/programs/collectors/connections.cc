@@ -94,8 +94,9 @@ bool ExportsByGrpc(const ProgramsPlan& programs, const MachinePlan& machine) {
     }
     return value;
   };
-  const std::string of_traces =
-      programs.machines.front().kernel.is_fifth_or_later() ? value_of("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL") : "";
+  const std::string of_traces = programs.machines.front().kernel.quirks.ignores_traces_protocol
+                                    ? ""
+                                    : value_of("OTEL_EXPORTER_OTLP_TRACES_PROTOCOL");
   return (of_traces.empty() ? value_of("OTEL_EXPORTER_OTLP_PROTOCOL") : of_traces) == "grpc";
 }
 
@@ -144,7 +145,7 @@ Connections Connect(sim::Plan& plan) {
     const auto outline = OutlineOfProgram(group.name, programs->machines[group.first]);
     connections.collectors.insert(connections.collectors.end(), group.nodes, outline);
     if (outline) connections.wait += outline->wait;
-    if (outline && has_backend && programs->machines.front().kernel.names_programs())
+    if (outline && has_backend && !sim::programs::QuirksOf(plan).programs_lack_host_names)
       NameBackend(group, plan.nodes, *programs, connections);
   }
   std::set<std::uint16_t> ports(connections.backend_ports.begin(), connections.backend_ports.end());

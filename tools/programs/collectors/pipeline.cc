@@ -89,7 +89,7 @@ class PipelineWorkload final : public Workload {
     tally_.timer.emplace(plan_, SpanTimer::Backend{.first = plan_.nodes, .nodes = 1},
                          setup.job.options.service_observer);
     setup.wire = std::make_unique<wire::Recorder>(setup.nodes, connections_.TakersOfOtlp());
-    pipeline_.has_short_details = !plan_.programs->machines.front().kernel.is_fifth_or_later();
+    pipeline_.has_short_details = sim::programs::QuirksOf(plan_).has_short_grpc_errors;
     pipeline_.wire = setup.wire.get();
     setup.observers.push_back(&observer_);
     if (setup.job.options.span_observer != nullptr) setup.observers.push_back(setup.job.options.span_observer);
@@ -192,7 +192,7 @@ class PipelineWorkload final : public Workload {
 
   // Spans that no fault kept from the backend show a mistake of the set-up, unless a sampler has dropped them all.
   void RefuseUnconnected(const sim::Report& report) const {
-    if (!traces_->lost || HasEarlierRules(plan_) || !report.violation) return;
+    if (!traces_->lost || sim::programs::QuirksOf(plan_).blames_unconnected_backends || !report.violation) return;
     if (HasFaults(plan_) && !absl::IsInvalidArgument(RunWithoutFaults(setup_.job).status())) return;
     const std::optional<sim::Note> error = CommonestError(report);
     throw Misconfigured(

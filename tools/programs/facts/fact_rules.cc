@@ -69,8 +69,7 @@ FactRules::FactRules(const Setup& setup, const Announcements& announcements, inv
   }
   for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node)
     panel.OnFact(core::NodeId{node}, facts::MembershipAdopted{{}, fact_rules::MembershipOf(plan_)});
-  // A seed file of 0.4.0 keeps the rule on the next index, as a part of match-monotone.
-  if (setup.plan.programs->machines.front().kernel.is_sixth_or_later()) Tell(facts::kNobody, facts::ResendsAllowed{});
+  if (!sim::programs::QuirksOf(setup.plan).forbids_resends) Tell(facts::kNobody, facts::ResendsAllowed{});
 }
 
 template <class F>

@@ -123,7 +123,7 @@ void Replicas::EndRecovery(Replica& replica, Emit emit) {
   if (disk.vote) CastVote(replica, *disk.vote, true, emit);
   TellWholeLog(replica, emit);
   Restore(replica, disk.snapshot, disk.snapshot_term, emit);
-  if (!has_earlier_rules_) emit(facts::LogComplete{});
+  if (!trusts_own_entries_) emit(facts::LogComplete{});
   facts::SavedPromises found{{plan_.written.Has(FactKind::kTerm) ? disk.term : 0}, {}};
   if (disk.vote && plan_.written.Has(FactKind::kVote)) found = {found.term, {disk.vote->first}, disk.vote->second};
   emit(facts::PromisesRecovered{std::exchange(replica.saved, found), found});
@@ -254,7 +254,7 @@ const Replicas::Replica& Replicas::HolderOf(Replica& replica, std::uint64_t inde
     const bool names_own = applied != nullptr && (applied->term || applied->digest) &&
                            applied->term.value_or(own.term) == own.term &&
                            applied->digest.value_or(own.digest) == own.digest;
-    if (has_earlier_rules_ || names_own || is_meant(replica)) return replica;
+    if (trusts_own_entries_ || names_own || is_meant(replica)) return replica;
   }
   if (const auto holder = std::ranges::find_if(replicas_, is_meant); holder != replicas_.end()) return *holder;
   if (has_own) return replica;

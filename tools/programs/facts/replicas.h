@@ -32,7 +32,7 @@ using Emit = absl::FunctionRef<void(Fact)>;
 class Replicas {
  public:
   Replicas(const sim::programs::FactsPlan& plan, const sim::programs::KernelPlan& kernel)
-      : plan_(plan), has_earlier_rules_(!kernel.is_sixth_or_later()), replicas_(plan.first + plan.nodes) {}
+      : plan_(plan), trusts_own_entries_(kernel.quirks.trusts_own_entries), replicas_(plan.first + plan.nodes) {}
 
   void OnStart(std::uint32_t node);
   // Throws Contradiction or Misuse.
@@ -108,9 +108,7 @@ class Replicas {
   void Match(Replica& replica, const Statement& statement, Emit emit);
 
   const sim::programs::FactsPlan& plan_;
-  // Seed files of 0.4.0 keep their verdicts. So a node means its own entry if it has one, and a loss is no violation of
-  // the rules on commits before the next commit.
-  bool has_earlier_rules_;
+  bool trusts_own_entries_;  // see sim::programs::Quirks
   std::vector<Replica> replicas_;
   Log committed_;                            // as invariants::LogViews has it
   std::vector<std::uint64_t> commit_terms_;  // in which each of its entries was first known to be committed

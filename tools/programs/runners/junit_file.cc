@@ -184,11 +184,11 @@ void CompleteNames(std::vector<JUnitCase>& cases) {
 
 std::optional<JUnitResults> FindJUnitResults(const sim::programs::Machine& machine,
                                              const sim::programs::MachinePlan& plan) {
-  if (!plan.kernel.is_fifth_or_later()) return std::nullopt;
+  if (plan.kernel.quirks.ignores_junit_files) return std::nullopt;
   junit_file::Finder finder(plan.command);
   machine.VisitWrittenFiles(finder);
   std::optional<JUnitResults> results = std::move(finder).Take();
-  if (results && plan.kernel.is_sixth_or_later()) CompleteNames(results->cases);
+  if (results && !plan.kernel.quirks.short_test_names) CompleteNames(results->cases);
   return results;
 }
 

@@ -57,7 +57,7 @@ class ServicesWorkload final : public Workload {
   ServicesWorkload(Setup& setup, absl::FunctionRef<std::unique_ptr<Workload>(Setup&)> make_load)
       : setup_(setup), connections_(Connect(setup.plan)), circumstances_{setup.plan, connections_} {
     setup.wire = std::make_unique<wire::Recorder>(setup.nodes, connections_.TakersOfOtlp());
-    pipeline_.has_short_details = !setup.plan.programs->machines.front().kernel.is_fifth_or_later();
+    pipeline_.has_short_details = sim::programs::QuirksOf(setup.plan).has_short_grpc_errors;
     pipeline_.nodes = setup.nodes;
     pipeline_.backend_ports = connections_.backend_ports;
     pipeline_.wire = setup.wire.get();

@@ -33,7 +33,7 @@ std::string ContextFields(std::uint64_t marker, const sim::programs::KernelPlan&
   const tracing::TraceContext context = ContextOfMarker(marker);
   std::string of_w3c = "traceparent: " + tracing::FormatTraceparent(context) + "\r\n";
   const std::string trace = tracing::ToHex(context.trace), span = tracing::ToHex(context.parent);
-  if (!kernel.is_fifth_or_later()) return of_w3c;
+  if (kernel.quirks.sends_only_traceparent) return of_w3c;
   return absl::StrCat(of_w3c, "b3: ", trace, "-", span, "-1\r\nuber-trace-id: ", trace, ":", span, ":0:01\r\n");
 }
 
