@@ -17,7 +17,7 @@ set(FAULTLINE_SANITIZE "" CACHE STRING "Sanitizers for every target, e.g. addres
 set(FAULTLINE_PROFILE "" CACHE STRING "generate or use: optimise by what runs execute (tools/profiled)")
 set(FAULTLINE_COUNTS "${PROJECT_SOURCE_DIR}/build/counts" CACHE PATH "Where what they execute is counted")
 
-# Announces a feature that this build lacks. tools/run repeats these lines.
+# Announces a feature that this platform lacks. tools/run repeats these lines.
 function(faultline_leaves_out feature reason)
   message(STATUS "faultline leaves out ${feature}: ${reason}")
 endfunction()
@@ -161,7 +161,6 @@ file(GLOB FAULTS CONFIGURE_DEPENDS sim/faults/*.cc)
 faultline_fault_table(${PROJECT_BINARY_DIR}/fault_table.cc ${FAULTS})
 add_library(faultline_sim STATIC ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
 target_link_libraries(faultline_sim PUBLIC faultline_core)
-include(tools/cmake/libraries.cmake)
 include(sim/programs/kernel.cmake)
 
 # The checkers of histories and the catalogue, which a program may link without the shipped invariants.
@@ -191,14 +190,7 @@ file(GLOB_RECURSE SCENARIO_SOURCES CONFIGURE_DEPENDS scenarios/*.cc)
 add_library(faultline_scenarios STATIC ${SCENARIO_SOURCES} ${PROJECT_BINARY_DIR}/scenarios/embedded.cc
   ${PROJECT_BINARY_DIR}/scenarios/schema.cc)
 target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim faultline_consistency faultline_scenario_proto)
-include(tools/cmake/yaml.cmake)
-include(tools/cmake/nghttp2.cmake)
-if(FAULTLINE_TRACES)
-  faultline_optional_libraries(faultline_scenarios ARCHIVES "images and packs" HEADERS archive.h nettle/sha2.h zstd.h zlib.h
-    LIBRARIES archive nettle zstd z PACKAGES libarchive-dev nettle-dev libzstd-dev zlib1g-dev)
-else()
-  target_compile_definitions(faultline_scenarios PRIVATE FAULTLINE_WITHOUT_ARCHIVES)
-endif()
+include(tools/cmake/libraries.cmake)
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
 file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc tools/shrinking/*/*.cc)
@@ -234,10 +226,6 @@ target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols 
   faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
 
 include(tools/cmake/program.cmake)
-faultline_reads_zstd(faultline)
-if(NOT FAULTLINE_ZSTD_LIBRARY)
-  faultline_leaves_out("traces that are compressed with zstd" "libzstd was not found (Debian: libzstd-dev)")
-endif()
 include(tools/cmake/runtime.cmake)
 
 # Statically linked programs, for tools/package. Abseil's archives depend on one another, so they are linked as a group.
@@ -255,14 +243,14 @@ function(faultline_static_program name)
     target_link_libraries(${name} PRIVATE $<TARGET_FILE:faultline_${part}>)
     add_dependencies(${name} faultline_${part})
   endforeach()
-  target_link_libraries(${name} PRIVATE ${ABSL_ARCHIVES} ${arg_LIBRARIES} libprotobuf.a libz.a -Wl,--end-group)
+  target_link_libraries(${name} PRIVATE ${ABSL_ARCHIVES} ${arg_LIBRARIES} libprotobuf.a -Wl,--end-group)
 endfunction()
 if(ABSL_ARCHIVE AND LINUX)
   get_property(OWN_COPIES GLOBAL PROPERTY FAULTLINE_OWN_COPIES)
   faultline_static_program(faultline_static OBJECTS bindings invariants tools main LIBRARIES ${OWN_COPIES}
     PARTS scenarios protocols consistency tracer sim core fuzz_proto scenario_proto otlp_proto)
-  faultline_reads_zstd(faultline_static)
-  faultline_static_program(faultline_node_static OBJECTS node_objects PARTS runtime protocols core otlp_proto)
+  faultline_static_program(faultline_node_static OBJECTS node_objects LIBRARIES ${OWN_COPIES}
+    PARTS runtime protocols core otlp_proto)
 endif()
 
 include(tools/cmake/build_speed.cmake)

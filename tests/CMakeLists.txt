@@ -95,7 +95,6 @@ function(faultline_test_program target suite label)
   faultline_group_tests(${target} ${ARGN})
   target_link_libraries(${target} PRIVATE faultline_harness faultline_scenarios faultline_protocols
     faultline_consistency faultline_fuzz_proto CLI11::CLI11 Threads::Threads GTest::gmock GTest::gtest_main rapidcheck rapidcheck_gtest)
-  faultline_reads_zstd(${target})
   set_target_properties(${target} PROPERTIES LINK_DEPENDS "${TESTDATA}")
   # The code under test is optimised. A test's cost is mostly compile time, which is a fifth lower with -Og than with
   # -O1. A third of that time goes to third-party headers.
@@ -125,9 +124,6 @@ file(GLOB TEST_FOLDERS CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${
 if(NOT FAULTLINE_TRACES)
   list(REMOVE_ITEM TEST_FOLDERS programs)
 endif()
-if(NOT BOOST_HEADERS)
-  list(REMOVE_ITEM TEST_FOLDERS runtime)
-endif()
 foreach(folder ${TEST_FOLDERS})
   file(GLOB_RECURSE sources CONFIGURE_DEPENDS ${folder}/*_test.cc)
   if(NOT sources)
@@ -155,13 +151,11 @@ add_subdirectory(mutants)
 add_subdirectory(pictures)
 add_subdirectory(stored)
 add_subdirectory(fuzzers)
-if(BOOST_HEADERS)
-  target_link_libraries(runtime_test PRIVATE faultline_runtime)
-  add_subdirectory(runtime)
-endif()
+target_link_libraries(runtime_test PRIVATE faultline_runtime)
+add_subdirectory(runtime)
 if(FAULTLINE_TRACES)
   add_subdirectory(programs)
-  add_subdirectory(programs/servers ${ON_REQUEST})  # some of its programs need the runtime
+  add_subdirectory(programs/servers)
 endif()
 
 # A project outside this tree, built against the installed faultline.

@@ -157,7 +157,7 @@ cd_work() {
 
 with_conda="On any Linux, and without root, take the compiler and the libraries from conda-forge:
   micromamba create -y -f '$root/tools/environment.yml' && micromamba activate faultline"
-needed="Needed: CMake 3.25, Ninja, a C++20 compiler, pkg-config, Abseil, Protobuf 3.21 with protoc, CLI11, yaml-cpp,
-GoogleTest with gMock, RapidCheck and Google Benchmark; libseccomp to run whole programs; Boost's headers for servers.
+needed="Needed: CMake 3.25, Ninja, a C++20 compiler, pkg-config, Abseil, Protobuf 3.21 with protoc, and the other
+libraries in docs/install.md.
 On Debian 12 and 13, tools/bootstrap installs them.
 $with_conda"

@@ -5,11 +5,10 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
 #include "protocols/core/saved_text.h"
-#include "protocols/tracing/files/trace_content.h"
-#include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_content.h"
 #include "protocols/tracing/trace_reader.h"
+#include "protocols/tracing/unpacking.h"
 
 namespace tracing::inline shipped::otlp_http {
 namespace {
@@ -65,7 +64,7 @@ int HttpStatusOf(const absl::Status& error) {
 }
 
 bool CanUnpack(std::string_view coding) {
-  return coding.empty() || coding == "identity" || coding == "gzip" || (coding == "zstd" && ReadsZstd());
+  return coding.empty() || coding == "identity" || coding == "gzip" || coding == "zstd";
 }
 
 absl::StatusOr<std::string> Unpack(std::string_view coding, std::string body, std::size_t most) {

@@ -1,22 +1,5 @@
 #include "scenarios/roots/tar.h"
 
-#ifdef FAULTLINE_WITHOUT_ARCHIVES
-
-namespace scenarios::roots {
-
-constexpr const char* kNoLibrary = "images and packs need x86-64 Linux, and a faultline that was built with libarchive";
-
-std::string ReadTar(const std::string& /*path*/, Store& /*store*/, absl::FunctionRef<void(const TarMember&)> /*take*/) {
-  throw BadInput(kNoLibrary);
-}
-std::string WriteTar(const std::vector<TarMember>& /*members*/) { throw BadInput(kNoLibrary); }
-std::string Sha256Of(std::string_view /*bytes*/) { throw BadInput(kNoLibrary); }
-std::string Sha256OfFile(const std::string& /*path*/) { throw BadInput(kNoLibrary); }
-
-}  // namespace scenarios::roots
-
-#else
-
 #include <archive.h>
 #include <archive_entry.h>
 #include <nettle/sha2.h>
@@ -254,5 +237,3 @@ std::string Sha256OfFile(const std::string& path) {
 }
 
 }  // namespace scenarios::roots
-
-#endif

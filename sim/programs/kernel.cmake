@@ -1,26 +1,19 @@
 # The simulated kernel is a part of faultline_sim. The tracer is a library of its own, because it reads the real clock
-# and environment, which tests/lint/symbols.sh forbids in the simulation. Without x86-64 Linux and libseccomp,
+# and environment, which tests/lint/symbols.sh forbids in the simulation. Except on x86-64 Linux,
 # faultline is built without both, and says so when a scenario names a program.
 add_library(faultline_tracer STATIC)
 target_link_libraries(faultline_tracer PUBLIC faultline_sim)
 set(PROGRAMS ${CMAKE_CURRENT_LIST_DIR})
 target_sources(faultline_sim PRIVATE ${PROGRAMS}/root.cc)
-find_library(FAULTLINE_SECCOMP_LIBRARY seccomp)
-find_path(FAULTLINE_SECCOMP_INCLUDE seccomp.h)
 set(FAULTLINE_TRACES OFF)
 if(NOT LINUX OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8 OR CMAKE_CROSSCOMPILING)
   faultline_leaves_out("whole programs as nodes" "they need x86-64 Linux")
-elseif(FAULTLINE_SECCOMP_LIBRARY AND FAULTLINE_SECCOMP_INCLUDE)
-  set(FAULTLINE_TRACES ON)
-elseif(FAULTLINE_TESTS AND DEVELOPER)
-  message(FATAL_ERROR "libseccomp was not found (Debian: libseccomp-dev), and the tests of programs need it")
-else()
-  faultline_leaves_out("whole programs as nodes" "libseccomp was not found (Debian: libseccomp-dev)")
-endif()
-if(NOT FAULTLINE_TRACES)
   target_sources(faultline_tracer PRIVATE ${PROGRAMS}/unavailable.cc)
   return()
 endif()
+set(FAULTLINE_TRACES ON)
+find_library(FAULTLINE_SECCOMP_LIBRARY seccomp REQUIRED)
+find_path(FAULTLINE_SECCOMP_INCLUDE seccomp.h REQUIRED)
 
 # The vDSO runs inside other programs, so it gets none of this build's options.
 set(VDSO ${PROGRAMS}/tracer/build_time/vdso)
@@ -50,9 +43,3 @@ file(GLOB sources CONFIGURE_DEPENDS ${PROGRAMS}/tracer/*.cc ${PROGRAMS}/tracer/i
 target_sources(faultline_tracer PRIVATE ${sources})
 target_compile_options(faultline_tracer PRIVATE $<$<CONFIG:Release>:-O1>)
 set_target_properties(faultline_tracer PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY})
-
-faultline_optional_libraries(faultline_tracer CAPSTONE "one processor for all programs, their spins, and stalls at locks" HEADERS capstone/capstone.h
-  LIBRARIES capstone PACKAGES libcapstone-dev)
-faultline_optional_libraries(faultline_tracer LIBDW "the functions and lines of crashes, stalls and deadlocks"
-  HEADERS elfutils/libdwfl.h libelf.h lzma.h bzlib.h zstd.h zlib.h LIBRARIES dw elf lzma bz2 zstd z
-  PACKAGES libdw-dev libelf-dev liblzma-dev libbz2-dev libzstd-dev zlib1g-dev)

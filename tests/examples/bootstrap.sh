@@ -55,11 +55,11 @@ calls 1 '^install'
 calls 1 '^install libseccomp-dev'
 [ ! -e "$work/build/developer" ]
 
-# The build leaves out a feature whose library is missing, so every such library must be installed.
-optional=$(sed -n 's/.* PACKAGES \(lib[^)]*\))$/\1/p' "$1/CMakeLists.txt" "$1/sim/programs/kernel.cmake")
-[ -n "$optional" ]
-try 0 "$(printf '%s' "$optional" | tr '\n' ' ')"
-for package in $optional; do calls 1 "^install $package\$"; done
+# Every library that the build requires is installed.
+required=$(sed -n 's/^ *faultline_uses([a-z_]* \([^ ]*\) .*/\1/p' "$1/tools/cmake/libraries.cmake" | sort -u)
+[ -n "$required" ]
+try 0 "$(printf '%s' "$required" | tr '\n' ' ')"
+for package in $required; do calls 1 "^install $package\$"; done
 
 for with in programs ci; do
   try 0 "$servers" --with "$with"

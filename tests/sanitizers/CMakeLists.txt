@@ -20,7 +20,6 @@ target_link_libraries(raft_binding PRIVATE faultline_tools)
 function(faultline_with_raft name)
   add_executable(${name} ${ARGN})
   target_link_libraries(${name} PRIVATE raft_binding faultline_invariants faultline_tools faultline_main)
-  faultline_reads_zstd(${name})
 endfunction()
 faultline_with_raft(faultline-raft)
 set_target_properties(faultline-raft PROPERTIES OUTPUT_NAME faultline)  # tests expect this name in its hints
@@ -68,7 +67,6 @@ target_sources(readers_test PRIVATE ${READERS})
 faultline_group_tests(readers_test ${READERS})
 target_link_libraries(readers_test PRIVATE faultline_invariants faultline_tools faultline_test_paths GTest::gmock
   GTest::gtest_main rapidcheck rapidcheck_gtest)
-faultline_reads_zstd(readers_test)
 faultline_discover_tests(readers_test readers_test)
 
 # The sanitizers see the simulated kernel and the tracer, but not the traced guests, whose memory only ptrace reaches.

@@ -19,7 +19,6 @@ function(faultline_links_all name scope)
     $<TARGET_OBJECTS:faultline::faultline_bindings> $<TARGET_OBJECTS:faultline::faultline_invariants>)
   target_link_libraries(${name} ${scope} faultline::faultline_scenarios faultline::faultline_protocols
     faultline::faultline_consistency faultline::faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
-  faultline_reads_zstd(${name} ${scope})
   faultline_catches_crashes(${name} ${scope})
 endfunction()
 
@@ -80,27 +79,6 @@ function(faultline_catches_crashes name)  # a scope may follow
     target_link_options(${name} ${scope} LINKER:--wrap=__asan_report_load${size},--wrap=__asan_report_store${size})
   endforeach()
   target_link_libraries(${name} ${scope} ${CMAKE_DL_LIBS})
-endfunction()
-
-# Links zstd, if it is installed (Debian: libzstd-dev), so that the program can read compressed traces. Our references
-# to it are weak (protocols/tracing/files/zstd.cc). Those pull nothing from an archive, hence -u, and they do not make a
-# shared library needed. Apple's linker must be told that they may stay undefined.
-function(faultline_reads_zstd name)  # a scope may follow
-  set(scope ${ARGN} PRIVATE)
-  list(GET scope 0 scope)
-  find_library(FAULTLINE_ZSTD_LIBRARY NAMES libzstd.a zstd NAMES_PER_DIR)
-  foreach(function createDStream freeDStream decompressStream isError)
-    if(APPLE)
-      target_link_options(${name} ${scope} LINKER:-U,_ZSTD_${function})
-    elseif(FAULTLINE_ZSTD_LIBRARY)
-      target_link_options(${name} ${scope} LINKER:-u,ZSTD_${function})
-    endif()
-  endforeach()
-  if(FAULTLINE_ZSTD_LIBRARY MATCHES "\\.so$")
-    target_link_libraries(${name} ${scope} -Wl,--push-state,--no-as-needed ${FAULTLINE_ZSTD_LIBRARY} -Wl,--pop-state)
-  elseif(FAULTLINE_ZSTD_LIBRARY)
-    target_link_libraries(${name} ${scope} ${FAULTLINE_ZSTD_LIBRARY})
-  endif()
 endfunction()
 
 # Compiles sources that several programs share only once: faultline_part(ledger_node ledger.cc), then

@@ -1,21 +1,16 @@
-# The runtime for real sockets and disks, and faultline-node. The target `faultline` needs neither. Without Boost's
-# headers (Debian: libboost-dev), or in a parent project, they are built only on request.
+# The runtime for real sockets and disks, and faultline-node. The target `faultline` needs neither. In a parent
+# project, they are built only on request.
 if(NOT LINUX)
   faultline_leaves_out("faultline-node and the runtime" "they need Linux")
   return()
 endif()
-find_path(BOOST_HEADERS boost/beast/http.hpp)
-if(NOT BOOST_HEADERS)
-  faultline_leaves_out("faultline-node and the runtime" "Boost's headers were not found (Debian: libboost-dev)")
-endif()
-if(NOT BOOST_HEADERS OR NOT PROJECT_IS_TOP_LEVEL)
+if(NOT PROJECT_IS_TOP_LEVEL)
   set(ON_REQUEST EXCLUDE_FROM_ALL)
 endif()
 
 file(GLOB RUNTIME CONFIGURE_DEPENDS tools/runtime/*.cc)
 add_library(faultline_runtime STATIC ${ON_REQUEST} ${RUNTIME})
 add_library(faultline::faultline_runtime ALIAS faultline_runtime)
-target_include_directories(faultline_runtime SYSTEM PRIVATE $<$<BOOL:${BOOST_HEADERS}>:${BOOST_HEADERS}>)
 target_compile_definitions(faultline_runtime PRIVATE FAULTLINE_RELEASE="${FAULTLINE_VERSION}")
 target_link_libraries(faultline_runtime PUBLIC faultline_protocols Threads::Threads PRIVATE CLI11::CLI11)
 # Asio takes most of the time to compile, so the sources that include it are compiled together.

@@ -1,4 +1,8 @@
 // Builds trees from the events of yaml-cpp. Its own trees share aliased values, may be cyclic, and ignore `<<`.
+#include <yaml-cpp/eventhandler.h>
+#include <yaml-cpp/exceptions.h>
+#include <yaml-cpp/parser.h>
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -6,12 +10,6 @@
 #include <utility>
 
 #include "tools/import/yaml.h"
-
-#ifndef FAULTLINE_WITHOUT_YAML
-#include <yaml-cpp/eventhandler.h>
-#include <yaml-cpp/exceptions.h>
-#include <yaml-cpp/parser.h>
-#endif
 
 namespace tools::importing {
 namespace {
@@ -27,14 +25,6 @@ struct TextOrigin {
     return absl::InvalidArgumentError(NoteText({"", {std::string(file), Line(line)}, cause}));
   }
 };
-
-#ifdef FAULTLINE_WITHOUT_YAML
-
-absl::StatusOr<std::vector<Yaml>> ParseDocuments(const std::string&, const TextOrigin& origin, YamlParser&) {
-  return origin.Error(0, "this program was built without yaml-cpp: install libyaml-cpp-dev and run CMake again");
-}
-
-#else
 
 std::size_t HeightOf(const Yaml& value) {
   std::size_t below = 0;
@@ -223,8 +213,6 @@ absl::StatusOr<std::vector<Yaml>> ParseDocuments(const std::string& text, const 
   }
   return std::move(builder.documents);
 }
-
-#endif
 
 }  // namespace
 

@@ -1,21 +1,17 @@
 #include "protocols/tracing/files/trace_content.h"
 
-#include <zlib.h>
-
 #include <algorithm>
 #include <optional>
 #include <utility>
 
-#include "google/protobuf/io/gzip_stream.h"
 #include "protocols/core/packed.h"
 #include "protocols/core/saved_text.h"
-#include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/span.h"
+#include "protocols/tracing/unpacking.h"
 
 namespace tracing::inline shipped {
 namespace {
 
-using google::protobuf::io::GzipInputStream;
 using google::protobuf::io::ZeroCopyInputStream;
 
 constexpr std::size_t kHeadBytes = 4096;  // enough to detect the format
@@ -120,28 +116,6 @@ absl::StatusOr<TraceContent> ReadAll(ZeroCopyInputStream& in, std::string_view n
   return content;
 }
 
-// Reports whether the last member of a gzip file is complete, which GzipInputStream does not expose.
-class CheckedGzip : public ZeroCopyInputStream {
- public:
-  explicit CheckedGzip(ZeroCopyInputStream* file) : unpacked_(file, GzipInputStream::GZIP) {}
-  bool Next(const void** data, int* size) override {
-    if (ended_) return false;
-    complete_ = unpacked_.ZlibErrorCode() == Z_STREAM_END;
-    ended_ = !unpacked_.Next(data, size);
-    return !ended_;
-  }
-  void BackUp(int count) override { unpacked_.BackUp(count); }
-  bool Skip(int count) override { return unpacked_.Skip(count); }
-  std::int64_t ByteCount() const override { return unpacked_.ByteCount(); }
-
-  bool complete() const { return complete_ && unpacked_.ZlibErrorCode() >= Z_OK; }
-
- private:
-  GzipInputStream unpacked_;
-  bool complete_ = false;
-  bool ended_ = false;
-};
-
 absl::StatusOr<TraceContent> ReadPacked(ZeroCopyInputStream& unpacked, std::string_view name, const std::string& packer,
                                         const std::function<bool()>& complete) {
   absl::StatusOr<TraceContent> content = ReadAll(unpacked, name);
@@ -152,11 +126,6 @@ absl::StatusOr<TraceContent> ReadPacked(ZeroCopyInputStream& unpacked, std::stri
 
 // With `compression: zstd`, the Collector compresses each message separately.
 absl::Status UnpackMessage(std::string_view message, std::size_t most, std::string& unpacked) {
-  if (!ReadsZstd()) {
-    return absl::InvalidArgumentError(
-        " is compressed by itself, and this program was linked without zstd; record without `compression: zstd`, or "
-        "build where libzstd-dev is installed");
-  }
   std::optional<std::string> all = UnpackZstd(message, most);
   if (!all) {
     return absl::InvalidArgumentError(" is damaged, or the messages unpack to more than " +
@@ -172,7 +141,7 @@ absl::StatusOr<TraceContent> ReadTraceContent(ZeroCopyInputStream& file, std::st
   const std::optional<std::string_view> first = NextPiece(file);
   if (!first) return TraceContent{};
   const bool is_gzip = first->starts_with(kGzip);
-  const bool is_zstd = first->starts_with(kZstd) && ReadsZstd();
+  const bool is_zstd = first->starts_with(kZstd);
   file.BackUp(static_cast<int>(first->size()));
   if (is_gzip) {
     CheckedGzip unpacked(&file);
@@ -184,18 +153,6 @@ absl::StatusOr<TraceContent> ReadTraceContent(ZeroCopyInputStream& file, std::st
     return ReadPacked(unpacked, name, "zstd", [&] { return reader.complete(); });
   }
   return ReadAll(file, name);
-}
-
-absl::StatusOr<std::string> UnpackGzip(std::string_view packed, std::size_t most) {
-  google::protobuf::io::ArrayInputStream bytes(packed.data(), static_cast<int>(packed.size()));
-  CheckedGzip in(&bytes);
-  std::string unpacked;
-  while (const std::optional<std::string_view> piece = NextPiece(in)) {
-    if (piece->size() > most - unpacked.size()) return absl::OutOfRangeError("too large");
-    unpacked += *piece;
-  }
-  if (!in.complete()) return absl::InvalidArgumentError("damaged gzip");
-  return unpacked;
 }
 
 absl::Status ForEachMessage(std::string_view bytes, std::string_view name,

@@ -35,9 +35,6 @@ struct TraceContent {
 // Unpacks gzip and zstd. For other compression formats, the error says how to unpack the file.
 absl::StatusOr<TraceContent> ReadTraceContent(google::protobuf::io::ZeroCopyInputStream& file, std::string_view name);
 
-// Fails with OutOfRange if the input unpacks to more than `most` bytes. `packed` must be below 2 GiB.
-absl::StatusOr<std::string> UnpackGzip(std::string_view packed, std::size_t most);
-
 // Calls `take` with each message of kMessages or kDelimited content and its number, from 1. Stops at the first error.
 // The error is OutOfRange if the bytes end inside a message of a plausible length.
 absl::Status ForEachMessage(std::string_view bytes, std::string_view name,

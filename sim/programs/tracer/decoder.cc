@@ -1,32 +1,5 @@
 #include "sim/programs/tracer/decoder.h"
 
-bool sim::programs::MayBeStepped(std::string_view code) {
-  constexpr std::string_view kPrefixes = "\x26\x2E\x36\x3E\x64\x65\x66\x67\xF0\xF2\xF3@ABCDEFGHIJKLMNO";
-  constexpr std::string_view kTraps = "\x8E\x9C\x9D\xCC\xCD\xCF\xF1\xF4", kOfSystem = "\x01\x05\x31\x34\xA2\xC7";
-  constexpr std::string_view kOfStrings = "\xA4\xA5\xA6\xA7\xAA\xAB\xAC\xAD\xAE\xAF";
-  const auto is_among = [](char byte, std::string_view bytes) { return bytes.find(byte) != std::string_view::npos; };
-  const std::size_t opcode = code.find_first_not_of(kPrefixes);
-  if (opcode >= code.size() - 1) return false;
-  if (code[opcode] == '\x0F') return code.front() == '\xF0' || !is_among(code[opcode + 1], kOfSystem);
-  return !is_among(code[opcode], kTraps) && !is_among(code[opcode], kOfStrings);
-}
-
-#ifdef FAULTLINE_WITHOUT_CAPSTONE
-
-namespace sim::programs {
-
-Decoder::Decoder() = default;
-Decoder::~Decoder() = default;
-std::size_t Decoder::UsualLength(std::string_view /*code*/) { return 0; }
-std::optional<std::vector<std::uint64_t>> Decoder::MemoryOperands(std::string_view /*code*/,
-                                                                  const user_regs_struct& /*registers*/) {
-  return std::nullopt;
-}
-
-}  // namespace sim::programs
-
-#else
-
 #include <capstone/capstone.h>
 
 #include <array>
@@ -125,6 +98,15 @@ std::optional<std::vector<std::uint64_t>> Decoder::MemoryOperands(std::string_vi
   return addresses;
 }
 
-}  // namespace sim::programs
+bool MayBeStepped(std::string_view code) {
+  constexpr std::string_view kPrefixes = "\x26\x2E\x36\x3E\x64\x65\x66\x67\xF0\xF2\xF3@ABCDEFGHIJKLMNO";
+  constexpr std::string_view kTraps = "\x8E\x9C\x9D\xCC\xCD\xCF\xF1\xF4", kOfSystem = "\x01\x05\x31\x34\xA2\xC7";
+  constexpr std::string_view kOfStrings = "\xA4\xA5\xA6\xA7\xAA\xAB\xAC\xAD\xAE\xAF";
+  const auto is_among = [](char byte, std::string_view bytes) { return bytes.find(byte) != std::string_view::npos; };
+  const std::size_t opcode = code.find_first_not_of(kPrefixes);
+  if (opcode >= code.size() - 1) return false;
+  if (code[opcode] == '\x0F') return code.front() == '\xF0' || !is_among(code[opcode + 1], kOfSystem);
+  return !is_among(code[opcode], kTraps) && !is_among(code[opcode], kOfStrings);
+}
 
-#endif
+}  // namespace sim::programs

@@ -1,12 +1,5 @@
 #include "sim/programs/tracer/stack.h"
 
-#ifdef FAULTLINE_WITHOUT_LIBDW
-
-std::string sim::programs::DescribeStack(Cpu& /*thread*/, const user_regs_struct& /*registers*/) { return ""; }
-std::vector<std::string> sim::programs::ListStack(Cpu& /*thread*/, const user_regs_struct& /*registers*/) { return {}; }
-
-#else
-
 #include <cxxabi.h>
 #include <dwarf.h>
 #include <elfutils/libdwfl.h>
@@ -300,5 +293,3 @@ std::vector<std::string> ListStack(Cpu& thread, const user_regs_struct& register
 }
 
 }  // namespace sim::programs
-
-#endif

@@ -10,7 +10,7 @@
 
 #include "google/protobuf/io/gzip_stream.h"
 #include "google/protobuf/io/zero_copy_stream_impl_lite.h"
-#include "protocols/tracing/files/zstd.h"
+#include "protocols/tracing/unpacking.h"
 
 namespace tracing::trace_content_test {
 namespace {
@@ -108,7 +108,6 @@ TEST(TraceContent, DecompressionStopsAtTheFileSizeLimit) {
 }
 
 TEST(TraceContent, IsUnpackedFromZstd) {
-  if (!ReadsZstd()) GTEST_SKIP() << "linked without the zstd library";
   const std::string text = "{\"a\":1}\n";
   EXPECT_EQ(Read(Zstd(text)), "text: " + text);
   EXPECT_EQ(Read(Zstd(text) + Zstd(text)), "text: " + text + text);
@@ -121,9 +120,6 @@ TEST(TraceContent, IsUnpackedFromZstd) {
 }
 
 TEST(TraceContent, NamesTheCommandForUnsupportedCompression) {
-  if (!ReadsZstd()) {
-    EXPECT_EQ(Read(Zstd("{}")), "f: is compressed; unpack it with `zstd -d --rm`");
-  }
   EXPECT_EQ(Read(std::string("\xFD\x37zXZ\0...", 9)), "f: is compressed; unpack it with `xz -d`");
   EXPECT_EQ(Read("PK\x03\x04..."), "f: is compressed; unpack it with `unzip`");
   EXPECT_EQ(Read(Gzip(Gzip("{}"))), "f: is compressed; unpack it with `gzip -d`") << "compressed twice";
@@ -156,11 +152,6 @@ TEST(TraceContent, MessagesMayBeCompressedOneByOne) {
                          return absl::OkStatus();
                        }).message());
   };
-  if (!ReadsZstd()) {
-    EXPECT_THAT(read(Prefixed(Zstd("{}"))),
-                HasSubstr("message 1 is compressed by itself, and this program was linked without"));
-    return;
-  }
   EXPECT_EQ(read(Prefixed(Zstd("{}")) + Prefixed("[") + Prefixed(Zstd("]"))), "");
   EXPECT_EQ(messages, "{}[]");
   EXPECT_THAT(read(Prefixed("{}") + Prefixed(Zstd("{}").substr(0, 9))), HasSubstr("f: message 2 is damaged, or"));

@@ -7,10 +7,9 @@
 #include <string>
 
 #include "google/protobuf/io/gzip_stream.h"
-#include "protocols/tracing/files/trace_content.h"
-#include "protocols/tracing/files/zstd.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_builder.h"
+#include "protocols/tracing/unpacking.h"
 #include "tools/programs/collectors/sent_spans.h"
 
 namespace otlp_http_test {
@@ -110,8 +109,8 @@ TEST(OtlpHttp, ReadsEachEncoding) {
   const std::string head{' ', static_cast<char>(bytes.size()), static_cast<char>(bytes.size() << 3 | 1),
                          static_cast<char>(bytes.size() >> 5), 0};
   const http::Message zstd = Export(std::string(tracing::kZstd) + head + bytes, "zstd");
-  EXPECT_EQ(Received(zstd) == 2, tracing::ReadsZstd());
-  EXPECT_EQ(otlp::WhyOtherCompression(zstd).empty(), tracing::ReadsZstd());
+  EXPECT_EQ(Received(zstd), 2);
+  EXPECT_EQ(otlp::WhyOtherCompression(zstd), "");
   EXPECT_THAT(otlp::WhyOtherCompression(Export("", "snappy\x1B")), HasSubstr("snappy\\x1b"));
 }
 

@@ -1,5 +1,7 @@
 #include "tools/programs/wire/http2.h"
 
+#include <nghttp2/nghttp2.h>
+
 #include <algorithm>
 #include <array>
 #include <map>
@@ -7,10 +9,6 @@
 #include "absl/strings/numbers.h"
 #include "protocols/core/check.h"
 #include "sim/programs/hardware.h"
-
-#ifndef FAULTLINE_WITHOUT_NGHTTP2
-#include <nghttp2/nghttp2.h>
-#endif
 
 namespace tools::programs::http2 {
 
@@ -20,25 +18,6 @@ bool IsServerPreface(std::string_view bytes) {
   return bytes.size() > kLengthBytes && bytes.front() == '\0' &&
          bytes.substr(kLengthBytes).starts_with(kSettingsOfStreamZero);
 }
-
-#ifdef FAULTLINE_WITHOUT_NGHTTP2
-
-struct Session::State {};
-struct HeaderDecoder::State {};
-constexpr const char* kLacksLibrary = "HTTP/2 and gRPC need a faultline that was built with nghttp2 (libnghttp2-dev)";
-
-Session::Session(Role /*role*/, std::size_t /*max_body*/) { throw sim::programs::CannotRun(kLacksLibrary); }
-Session::~Session() = default;
-std::vector<Incoming> Session::Read(std::string_view /*bytes*/) { return {}; }
-void Session::Ask(Outgoing /*request*/) {}
-void Session::Answer(std::int32_t /*stream*/, Outgoing /*response*/) {}
-std::string Session::TakeOutput() { return ""; }
-bool Session::has_ended() const { return true; }
-HeaderDecoder::HeaderDecoder() { throw sim::programs::CannotRun(kLacksLibrary); }
-HeaderDecoder::~HeaderDecoder() = default;
-bool HeaderDecoder::Decode(std::string_view /*block*/, http::Message& /*into*/) { return false; }
-
-#else
 
 namespace {
 
@@ -227,7 +206,5 @@ bool HeaderDecoder::Decode(std::string_view block, http::Message& into) {
     if (!has_field && block.empty()) return false;
   }
 }
-
-#endif
 
 }  // namespace tools::programs::http2

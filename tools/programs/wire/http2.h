@@ -1,6 +1,6 @@
 // HTTP/2 (RFC 9113), by nghttp2: one end of a connection, and the decoder of header blocks.
 //
-// Both give the messages of HTTP/1. Trailers join the other fields. Without nghttp2, the constructors throw CannotRun.
+// Both give the messages of HTTP/1. Trailers join the other fields.
 #pragma once
 
 #include <cstddef>
