@@ -1,5 +1,7 @@
 #include "tools/pictures/page.h"
 
+#include <zlib.h>
+
 #include <algorithm>
 #include <any>
 #include <deque>
@@ -14,7 +16,6 @@
 #include "scenarios/format/seed_file.h"
 #include "tools/explaining/story.h"
 #include "tools/pictures/data_writer.h"
-#include "tools/pictures/deflate.h"
 #include "tools/pictures/pipeline_data.h"
 #include "tools/pictures/service_chart.h"
 #include "tools/views/json_fields.h"
@@ -296,6 +297,15 @@ std::string DataOf(const Picture& picture) {
   out.EndArray();
   out.EndObject();
   return out.Take();
+}
+
+std::string Deflate(const std::string& text) {
+  uLongf size = compressBound(text.size());
+  std::string packed(size, '\0');
+  CHECK(compress(reinterpret_cast<Bytef*>(packed.data()), &size, reinterpret_cast<const Bytef*>(text.data()),
+                 text.size()) == Z_OK);
+  packed.resize(size);
+  return packed;
 }
 
 // Neither form has a "<" in it, so nothing that a run contains can end the element.

@@ -3,8 +3,6 @@
 #include <string>
 
 #include "gmock/gmock.h"
-#include "google/protobuf/io/gzip_stream.h"
-#include "google/protobuf/io/zero_copy_stream_impl_lite.h"
 #include "gtest/gtest.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/seed_file.h"
@@ -13,7 +11,6 @@
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
 #include "tools/explaining/twin.h"
-#include "tools/pictures/deflate.h"
 #include "tools/pictures/exports.h"
 #include "tools/pictures/page.h"
 #include "tools/support/exit_code.h"
@@ -24,35 +21,6 @@ namespace {
 using testing::HasSubstr;
 
 std::string BytesOf(const std::string& path) { return scenarios::ReadFile(path, 1U << 30U).value_or("no file"); }
-
-// Inflates with zlib, which needs a header added. The checksum that it expects at the end is missing.
-std::string Inflated(const std::string& deflated) {
-  const std::string framed = "\x78\x01" + deflated;
-  google::protobuf::io::ArrayInputStream bytes(framed.data(), static_cast<int>(framed.size()));
-  google::protobuf::io::GzipInputStream in(&bytes, google::protobuf::io::GzipInputStream::ZLIB);
-  std::string out;
-  const void* data = nullptr;
-  for (int size = 0; in.Next(&data, &size);) out.append(static_cast<const char*>(data), static_cast<std::size_t>(size));
-  return out;
-}
-
-TEST(Deflate, IsUndoneByZlibForEveryLengthAndDistance) {
-  std::uint64_t state = 1;
-  const auto noise = [&state](std::size_t size) {
-    std::string bytes(size, ' ');
-    for (char& byte : bytes) byte = static_cast<char>((state = state * 6'364'136'223'846'793'005U + 1) >> 56U);
-    return bytes;
-  };
-  std::string text;
-  for (std::size_t length = 1; length < 300; ++length) {
-    const std::string twice = noise(length);
-    text.append(twice).append(noise(length * length / 2)).append(twice);
-  }
-  for (const std::string& bytes : {std::string(), std::string("abc"), std::string(100'000, 'a'), text}) {
-    EXPECT_TRUE(Inflated(Deflate(bytes)) == bytes) << bytes.size() << " bytes";
-  }
-  EXPECT_LT(Deflate(std::string(100'000, 'a')).size(), 1'000);
-}
 
 struct Loaded {
   Experiment experiment;
