@@ -28,6 +28,7 @@ dependencies:
   - zstd
   - libseccomp
   - libboost-headers
+  - utfcpp
   - gtest
   - gmock
   - rapidcheck

@@ -1,5 +1,8 @@
 #include "protocols/core/saved_text.h"
 
+#include <utf8cpp/utf8.h>
+
+#include <iterator>
 #include <utility>
 
 #include "protocols/core/utf8.h"
@@ -8,7 +11,7 @@ namespace core {
 namespace {
 
 constexpr std::string_view kMark = "\xEF\xBB\xBF";
-constexpr std::uint32_t kReplacement = 0xFFFD;
+constexpr char16_t kReplacement = 0xFFFD;
 
 constexpr bool IsLeading(std::uint32_t unit) { return unit >= 0xD800 && unit < 0xDC00; }
 constexpr bool IsTrailing(std::uint32_t unit) { return unit >= 0xDC00 && unit < 0xE000; }
@@ -54,8 +57,7 @@ std::string_view SavedText::Finish() {
     const std::string_view text = std::string_view(whole).substr(Recognise(whole));
     form_ == Form::kUtf8 ? utf8_ = text : FromUtf16(text);
   }
-  if (leading_ || !begun_.empty()) AppendUtf8(kReplacement, utf8_);
-  leading_.reset();
+  if (!begun_.empty()) AppendUtf8(kReplacement, utf8_);
   begun_.clear();
   return Unix(utf8_);
 }
@@ -84,31 +86,25 @@ std::string_view SavedText::Unix(std::string_view utf8) {
   return unix_;
 }
 
-void SavedText::AppendUnit(std::uint32_t unit) {
-  if (leading_ && IsTrailing(unit)) {
-    AppendUtf8(0x10000 + ((*leading_ - 0xD800) << 10) + (unit - 0xDC00), utf8_);
-    leading_.reset();
-    return;
-  }
-  if (leading_) AppendUtf8(kReplacement, utf8_);
-  leading_.reset();
-  if (IsLeading(unit)) {
-    leading_ = unit;
-  } else {
-    AppendUtf8(IsTrailing(unit) ? kReplacement : unit, utf8_);
-  }
-}
-
 std::string_view SavedText::FromUtf16(std::string_view piece) {
-  utf8_.clear();
   begun_ += piece;
-  const std::size_t first = form_ == Form::kLittleEndian ? 0 : 1;  // the lower byte
-  std::size_t at = 0;
-  for (; at + 1 < begun_.size(); at += 2) {
-    const auto byte = [&](std::size_t i) { return static_cast<std::uint32_t>(static_cast<unsigned char>(begun_[i])); };
-    AppendUnit(byte(at + first) | (byte(at + 1 - first) << 8));
+  const auto unit_at = [this](std::size_t at) {
+    const auto first = static_cast<unsigned char>(begun_[at]), second = static_cast<unsigned char>(begun_[at + 1]);
+    return static_cast<char16_t>(form_ == Form::kLittleEndian ? second << 8 | first : first << 8 | second);
+  };
+  std::u16string units;
+  for (std::size_t at = 0; at + 1 < begun_.size(); at += 2) units += unit_at(at);
+  if (!units.empty() && IsLeading(units.back())) units.pop_back();  // the next piece may complete it
+  begun_.erase(0, 2 * units.size());
+  for (std::size_t i = 0; i < units.size(); ++i) {  // the library would refuse an unpaired surrogate
+    if (IsLeading(units[i]) && IsTrailing(units[i + 1])) {
+      ++i;
+    } else if (IsLeading(units[i]) || IsTrailing(units[i])) {
+      units[i] = kReplacement;
+    }
   }
-  begun_.erase(0, at);
+  utf8_.clear();
+  utf8::unchecked::utf16to8(units.begin(), units.end(), std::back_inserter(utf8_));
   return utf8_;
 }
 

@@ -7,7 +7,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <optional>
 #include <string>
 #include <string_view>
 
@@ -28,13 +27,11 @@ class SavedText {
 
   std::size_t Recognise(std::string_view head);
   std::string_view Unix(std::string_view utf8);
-  void AppendUnit(std::uint32_t unit);
   std::string_view FromUtf16(std::string_view piece);
 
   Form form_ = Form::kUnknown;
-  std::string begun_;                     // too few bytes to detect the encoding, or half a UTF-16 code unit
-  std::optional<std::uint32_t> leading_;  // half of a surrogate pair
-  bool after_cr_ = false;                 // the last piece ended in CR, and an LF was already emitted for it
+  std::string begun_;      // too few bytes to detect the encoding, or a part of a character of UTF-16
+  bool after_cr_ = false;  // the last piece ended in CR, and an LF was already emitted for it
   std::string utf8_;
   std::string unix_;
 };

@@ -5,7 +5,7 @@
 #include <limits>
 #include <utility>
 
-#include "protocols/tracing/utf8.h"
+#include "protocols/core/utf8.h"
 
 namespace tracing::inline shipped {
 namespace {
@@ -218,7 +218,8 @@ std::string_view JsonReader::RawString(std::string& decoded) {
       return {};
     }
     if (text_[at_] != '\\') {
-      const std::size_t length = static_cast<unsigned char>(text_[at_]) < 0x80 ? 1 : Utf8Length(text_.substr(at_));
+      const std::size_t length =
+          static_cast<unsigned char>(text_[at_]) < 0x80 ? 1 : core::Utf8Length(text_.substr(at_));
       if (length == 0) {
         FailAt(at_, "not UTF-8");
         return {};
@@ -254,7 +255,7 @@ void JsonReader::DecodeEscape(std::string& decoded) {
   if (name != 'u') return FailAt(escape_at, "unknown escape; want one of \\\" \\\\ \\/ \\b \\f \\n \\r \\t \\uXXXX");
   const std::optional<std::uint32_t> first = FourHexDigits();
   if (!first) return FailAt(escape_at, "want four hexadecimal digits after \\u");
-  if (!IsHighSurrogate(*first) && !IsLowSurrogate(*first)) return AppendUtf8(*first, decoded);
+  if (!IsHighSurrogate(*first) && !IsLowSurrogate(*first)) return core::AppendUtf8(*first, decoded);
 
   // RFC 8259 §7: a character above U+FFFF is a surrogate pair of escapes. A lone surrogate is not a character and has
   // no UTF-8 form.
@@ -262,10 +263,10 @@ void JsonReader::DecodeEscape(std::string& decoded) {
   std::optional<std::uint32_t> second;
   if (IsHighSurrogate(*first) && TakeWord("\\u")) second = FourHexDigits();
   if (second && IsLowSurrogate(*second)) {
-    return AppendUtf8(0x10000 + ((*first - 0xD800) << 10) + (*second - 0xDC00), decoded);
+    return core::AppendUtf8(0x10000 + ((*first - 0xD800) << 10) + (*second - 0xDC00), decoded);
   }
   if (!replaces_halves_) return FailAt(escape_at, "a surrogate without its other half");
-  AppendUtf8(kReplacementCharacter, decoded);
+  core::AppendUtf8(kReplacementCharacter, decoded);
   at_ = second_at;
 }
 

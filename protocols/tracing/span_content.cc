@@ -9,7 +9,7 @@
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/io/coded_stream.h"
 #include "google/protobuf/wire_format_lite.h"
-#include "protocols/tracing/utf8.h"
+#include "protocols/core/utf8.h"
 
 namespace tracing::inline shipped {
 namespace {
@@ -54,7 +54,7 @@ bool CountMessages(CodedInputStream& in, const Descriptor& type, int& left) {
 // after a failure.
 
 std::string CheckText(const std::string& text, std::string_view field) {
-  return IsUtf8(text) ? "" : std::string(field) + ": not UTF-8";
+  return core::IsUtf8(text) ? "" : std::string(field) + ": not UTF-8";
 }
 
 template <class Message, class CheckElement>

@@ -16,6 +16,7 @@
 #include "google/protobuf/text_format.h"
 #include "protocols/core/check.h"
 #include "protocols/core/params.h"
+#include "protocols/core/utf8.h"
 #include "scenarios/format/field_guide.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/tokens.h"
@@ -30,28 +31,7 @@ using google::protobuf::TextFormat;
 
 bool IsControl(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }
 
-// The length in bytes of the UTF-8 sequence at the start of `text`, or 0 if the sequence is invalid.
-std::size_t SequenceLength(std::string_view text) {
-  const auto byte = [&](std::size_t i) { return static_cast<unsigned char>(text[i]); };
-  if (byte(0) < 0x80) return 1;
-  const std::size_t length = byte(0) >= 0xF0 ? 4 : byte(0) >= 0xE0 ? 3 : 2;
-  if (byte(0) < 0xC2 || byte(0) > 0xF4 || length > text.size()) return 0;
-  for (std::size_t i = 1; i < length; ++i) {
-    if ((byte(i) & 0xC0) != 0x80) return 0;
-  }
-  const bool overlong = (byte(0) == 0xE0 && byte(1) < 0xA0) || (byte(0) == 0xF0 && byte(1) < 0x90);
-  const bool beyond = (byte(0) == 0xED && byte(1) >= 0xA0) || (byte(0) == 0xF4 && byte(1) >= 0x90);
-  return overlong || beyond ? 0 : length;
-}
-
-bool IsPlainText(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t length = SequenceLength(text);
-    if (length == 0 || IsControl(text[0])) return false;
-    text.remove_prefix(length);
-  }
-  return true;
-}
+bool IsPlainText(std::string_view text) { return core::IsUtf8(text) && std::ranges::none_of(text, IsControl); }
 
 std::string At(const std::string& file, const Token& token) {
   return absl::StrCat(file, ":", token.line, ":", token.column);
@@ -370,7 +350,7 @@ std::vector<std::string> FieldNames(const Descriptor& type) {
 std::string Printable(std::string_view text) {
   std::string out;
   while (!text.empty()) {
-    const std::size_t length = SequenceLength(text);
+    const std::size_t length = core::Utf8Length(text);
     const bool is_c1 =
         length == 2 && text[0] == '\xC2' && static_cast<unsigned char>(text[1]) < 0xA0;  // U+0080..U+009F
     // Callers rely on one mark for each byte.

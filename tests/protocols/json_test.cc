@@ -11,8 +11,8 @@
 #include <string>
 #include <vector>
 
+#include "protocols/core/utf8.h"
 #include "protocols/tracing/base64.h"
-#include "protocols/tracing/utf8.h"
 #include "tests/harness/golden.h"
 
 namespace tracing::json_test {
@@ -294,9 +294,9 @@ RC_GTEST_PROP(JsonWriter, AnyCharactersReadBack, (const std::vector<std::uint32_
   std::string text;
   for (const std::uint32_t number : numbers) {
     const std::uint32_t code_point = number % 0x110000;
-    if (code_point < 0xD800 || code_point > 0xDFFF) AppendUtf8(code_point, text);
+    if (code_point < 0xD800 || code_point > 0xDFFF) core::AppendUtf8(code_point, text);
   }
-  RC_ASSERT(IsUtf8(text));
+  RC_ASSERT(core::IsUtf8(text));
   JsonWriter out;
   out.String(text);
   RC_ASSERT(String(out.Take()) == text);
