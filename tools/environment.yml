@@ -29,6 +29,7 @@ dependencies:
   - libseccomp
   - libboost-headers
   - utfcpp
+  - pugixml
   - gtest
   - gmock
   - rapidcheck

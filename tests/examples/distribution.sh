@@ -39,7 +39,7 @@ if ! [ -f /usr/share/doc/libabsl-dev/copyright ]; then
 fi
 "$root/tools/notices" "$build" notices >out 2>&1
 if grep '^warning' out; then fail "a notice is missing"; fi
-for source in abseil boost capstone cli11 gcc glibc libarchive nettle nghttp2 protobuf yaml-cpp zlib; do
+for source in abseil boost capstone cli11 gcc glibc libarchive nettle nghttp2 protobuf pugixml utfcpp yaml-cpp zlib; do
   grep -q "${source}[-0-9.]* (= " out || fail "Built-Using lacks $source"
   grep -q "Source package: $source" notices/NOTICE || fail "the notices lack $source"
 done

@@ -40,6 +40,7 @@ faultline_uses(faultline_protocols zlib1g-dev zlib.h z)
 # Programs list the objects of faultline_tools, which carry no dependencies. All of them link faultline_scenarios.
 # An archive comes before those that it needs.
 faultline_uses(faultline_scenarios libyaml-cpp-dev yaml-cpp/parser.h yaml-cpp)
+faultline_uses(faultline_scenarios libpugixml-dev pugixml.hpp pugixml)
 faultline_uses(faultline_scenarios libnghttp2-dev nghttp2/nghttp2.h nghttp2)
 faultline_uses(faultline_scenarios libarchive-dev archive.h archive)
 faultline_uses(faultline_scenarios nettle-dev nettle/sha2.h nettle)

@@ -1,8 +1,11 @@
 #include "tools/programs/s3/xml.h"
 
+#include <algorithm>
 #include <cstdint>
+#include <pugixml.hpp>
 #include <utility>
 
+#include "protocols/core/utf8.h"
 #include "tools/programs/s3/text.h"
 
 namespace tools::programs::s3::xml {
@@ -12,19 +15,34 @@ constexpr std::size_t kMostBytes = 8 << 20, kMostElements = 100'000, kDeepest = 
 constexpr std::pair<std::string_view, char> kEntities[] = {
     {"lt", '<'}, {"gt", '>'}, {"amp", '&'}, {"quot", '"'}, {"apos", '\''}};
 
-// §4.1: the character in UTF-8. The reference comes without its "&" and ";".
-std::optional<std::string> Resolve(std::string_view reference) {
-  for (const auto& [name, letter] : kEntities) {
-    if (name == reference) return std::string{letter};
+// §4.1. pugixml would leave an invalid reference in the text, where S3 refuses the document.
+bool AppendResolved(std::string_view raw, std::string& text) {
+  for (text += Take("&", raw); !raw.empty(); text += Take("&", raw)) {
+    const std::string_view name = Take(";", raw);
+    const auto* const entity = std::ranges::find(kEntities, name, &std::pair<std::string_view, char>::first);
+    std::optional<std::uint64_t> code;
+    if (entity != std::end(kEntities)) code = entity->second;
+    if (name.starts_with('#'))
+      code = name.starts_with("#x") ? ReadNumber(name.substr(2), 16) : ReadNumber(name.substr(1));
+    if (!code || *code > 0x10ffff) return false;
+    core::AppendUtf8(static_cast<std::uint32_t>(*code), text);
   }
-  if (!reference.starts_with('#')) return std::nullopt;
-  const auto code = reference.starts_with("#x") ? ReadNumber(reference.substr(2), 16) : ReadNumber(reference.substr(1));
-  if (!code || *code > 0x10ffff) return std::nullopt;
-  if (*code < 0x80) return std::string{static_cast<char>(*code)};
-  const int more = *code < 0x800 ? 1 : *code < 0x10000 ? 2 : 3;
-  std::string bytes{static_cast<char>((0xff80U >> more) | (*code >> (6 * more)))};
-  for (int i = more - 1; i >= 0; --i) bytes += static_cast<char>(0x80 | ((*code >> (6 * i)) & 0x3f));
-  return bytes;
+  return true;
+}
+
+// `room` is the number of elements that may follow.
+bool Copy(pugi::xml_node from, std::size_t depth, std::size_t& room, Element& to) {
+  for (const pugi::xml_node child : from) {
+    if (child.type() == pugi::node_cdata) {
+      to.text += child.value();
+    } else if (child.type() == pugi::node_pcdata) {
+      if (!AppendResolved(child.value(), to.text)) return false;
+    } else if (child.type() != pugi::node_element || depth == kDeepest || room == 0 ||
+               !Copy(child, depth + 1, --room, to.children.emplace_back(Element{.name = child.name()}))) {
+      return false;
+    }
+  }
+  return true;
 }
 
 }  // namespace
@@ -37,34 +55,15 @@ std::string_view Element::TextOf(std::string_view child) const {
 }
 
 std::optional<Element> Read(std::string_view document) {
-  if (document.size() > kMostBytes || !Trim(document).ends_with('>')) return std::nullopt;
-  std::vector<Element> open(1);  // the first holds the root
-  for (std::size_t elements = 0; !document.empty();) {
-    if (document.starts_with('&')) {
-      const std::optional<std::string> letter = Resolve(Take(";", document).substr(1));
-      if (!letter) return std::nullopt;
-      open.back().text += *letter;
-    } else if (!document.starts_with('<')) {
-      open.back().text += document.front();
-      document.remove_prefix(1);
-    } else if (document.starts_with("<![CDATA[")) {
-      open.back().text += Take("]]>", document).substr(9);
-    } else if (document.starts_with("<?") || document.starts_with("<!--")) {
-      Take(document[1] == '?' ? "?>" : "-->", document);
-    } else {
-      const std::string_view tag = Take(">", document).substr(1);
-      const bool is_end = tag.starts_with('/');
-      const std::string name(Trim(tag.substr(0, tag.find_first_of(" \t\r\n")), "/"));
-      if (name.empty() || name.starts_with('!') || (is_end && name != open.back().name)) return std::nullopt;
-      if (!is_end && (++elements > kMostElements || open.size() > kDeepest)) return std::nullopt;
-      if (!is_end) open.push_back({.name = name});
-      if (!is_end && !tag.ends_with('/')) continue;
-      open[open.size() - 2].children.push_back(std::move(open.back()));
-      open.pop_back();
-    }
-  }
-  if (open.size() != 1 || open[0].children.size() != 1) return std::nullopt;
-  return std::move(open[0].children[0]);
+  constexpr unsigned kOptions = pugi::parse_cdata | pugi::parse_ws_pcdata | pugi::parse_doctype;
+  pugi::xml_document tree;
+  if (document.size() > kMostBytes || !Trim(document).ends_with('>') ||
+      !tree.load_buffer(document.data(), document.size(), kOptions, pugi::encoding_utf8))
+    return std::nullopt;
+  Element top;
+  std::size_t room = kMostElements;
+  if (!Copy(tree, 0, room, top) || top.children.size() != 1) return std::nullopt;
+  return std::move(top.children.front());
 }
 
 std::string Wrap(std::string_view name, std::string_view elements) {
