@@ -1,8 +1,8 @@
 #include "protocols/collector/tiers/hash_ring.h"
 
 #include <algorithm>
-#include <array>
 #include <bitset>
+#include <boost/crc.hpp>
 
 namespace collector::inline shipped::tiers {
 namespace {
@@ -15,25 +15,17 @@ constexpr std::uint32_t kPositionsTried = 10;
 class RingHash {
  public:
   RingHash& Add(std::uint8_t byte) {
-    remainder_ = kTable[(remainder_ ^ byte) & 0xFF] ^ remainder_ >> 8;
+    crc_.process_byte(byte);
     return *this;
   }
   RingHash& Add(std::string_view bytes) {
-    for (const char byte : bytes) Add(static_cast<std::uint8_t>(byte));
+    crc_.process_bytes(bytes.data(), bytes.size());
     return *this;
   }
-  std::uint32_t position() const { return ~remainder_ % kPositions; }
+  [[nodiscard]] std::uint32_t position() const { return crc_.checksum() % kPositions; }
 
  private:
-  static constexpr std::array<std::uint32_t, 256> kTable = [] {
-    std::array<std::uint32_t, 256> table{};
-    for (std::uint32_t byte = 0; byte < table.size(); ++byte) {
-      table[byte] = byte;
-      for (int bit = 0; bit < 8; ++bit) table[byte] = table[byte] >> 1 ^ (table[byte] & 1) * 0xEDB88320;
-    }
-    return table;
-  }();
-  std::uint32_t remainder_ = ~0U;
+  boost::crc_32_type crc_;
 };
 
 std::uint32_t MemberAt(const HashRing& ring, const RingHash& hash) {
