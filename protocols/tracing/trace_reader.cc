@@ -2,12 +2,12 @@
 
 #include <algorithm>
 #include <charconv>
-#include <chrono>
 #include <cstdint>
 #include <limits>
 #include <system_error>
 
 #include "absl/strings/ascii.h"
+#include "absl/time/time.h"
 #include "protocols/core/hex.h"
 #include "protocols/tracing/base64.h"
 
@@ -68,36 +68,14 @@ std::int64_t TakeFraction(std::string_view& text) {
   return nanos;
 }
 
-// Minutes east of Greenwich.
-std::optional<int> TakeOffset(std::string_view& text) {
-  const char sign = text.empty() ? '\0' : text.front();
-  if (sign != '\0') text.remove_prefix(1);
-  if (sign == 'Z' || sign == 'z') return 0;
-  const std::optional<int> hours = TakeNumber(text, 2, ":");
-  const std::optional<int> minutes = TakeNumber(text, 2, "");
-  if (!hours || !minutes || (sign != '+' && sign != '-')) return std::nullopt;
-  return (sign == '-' ? -1 : 1) * (*hours * 60 + *minutes);
-}
-
-std::optional<std::uint64_t> ParseTimestamp(std::string_view text) {
-  const auto year = TakeNumber(text, 4, "-");
-  const auto month = TakeNumber(text, 2, "-");
-  const auto day = TakeNumber(text, 2, "T");
-  const auto hour = TakeNumber(text, 2, ":");
-  const auto minute = TakeNumber(text, 2, ":");
-  const auto second = TakeNumber(text, 2, "");
-  if (!year || !month || !day || !hour || !minute || !second) return std::nullopt;
-  const std::chrono::year_month_day date(std::chrono::year(*year), std::chrono::month(static_cast<unsigned>(*month)),
-                                         std::chrono::day(static_cast<unsigned>(*day)));
-  const std::int64_t nanos = TakeFraction(text);
-  const std::optional<int> offset = TakeOffset(text);
-  if (!date.ok() || *hour > 23 || *minute > 59 || *second > 60 || !offset || !text.empty()) return std::nullopt;
-
-  const std::int64_t days = std::chrono::sys_days(date).time_since_epoch().count();
-  const std::int64_t seconds = ((days * 24 + *hour) * 60 + *minute - *offset) * 60 + *second;
-  if (seconds < 0) return 0;
-  if (seconds > std::numeric_limits<std::int64_t>::max() / kSecond - 1) return std::nullopt;
-  return static_cast<std::uint64_t>(seconds * kSecond + nanos);
+std::optional<std::uint64_t> ParseTimestamp(const std::string& text) {
+  absl::Time time;
+  // Abseil would also take blanks, and the words for infinite times.
+  if (text.empty() || !absl::ascii_isdigit(text.front()) || absl::ascii_isspace(text.back()) ||
+      !absl::ParseTime(absl::RFC3339_full, text, &time, nullptr) ||
+      time >= absl::FromUnixNanos(std::numeric_limits<std::int64_t>::max()))
+    return std::nullopt;
+  return absl::ToUnixNanos(std::max(time, absl::UnixEpoch()));
 }
 
 constexpr __int128 kWrap = __int128{1} << 64;
