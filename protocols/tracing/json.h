@@ -7,6 +7,9 @@
 // The first error is sticky: later reads return defaults and loops end, so the caller checks status() once, at the end.
 // The error names the line, the column (both from 1, the column in bytes) and the path to the value.
 //
+// simdjson 3.0 cannot take its place. It refuses a whole text, without a position, for one bad byte or open string, so
+// neither a cut log nor JSON between other lines could be read. And Debian has no archive of it for static programs.
+//
 //   JsonReader in(text, "history.json");
 //   in.BeginObject();
 //   while (const auto key = in.NextKey()) {
