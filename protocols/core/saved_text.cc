@@ -1,6 +1,6 @@
 #include "protocols/core/saved_text.h"
 
-#include <utf8cpp/utf8.h>
+#include <utf8.h>
 
 #include <iterator>
 #include <utility>

@@ -53,6 +53,7 @@ class CheckedGzip : public google::protobuf::io::ZeroCopyInputStream {
 };
 
 // OutOfRange: it unpacks to more than `most` bytes. InvalidArgument: it is damaged.
+// `packed` must be below 2 GiB.
 absl::StatusOr<std::string> UnpackGzip(std::string_view packed, std::size_t most);
 
 // Returns nothing if the input is damaged, or unpacks to more than `most` bytes.

@@ -33,7 +33,7 @@ function(faultline_uses target package header)
 endfunction()
 
 faultline_uses(faultline_core libboost-dev boost/beast/http.hpp)
-faultline_uses(faultline_core libutfcpp-dev utf8cpp/utf8.h)
+faultline_uses(faultline_core libutfcpp-dev utf8.h)
 faultline_uses(faultline_protocols libzstd-dev zstd.h zstd)
 faultline_uses(faultline_protocols zlib1g-dev zlib.h z)
 

@@ -17,7 +17,9 @@ constexpr std::pair<std::string_view, char> kEntities[] = {
 
 // §4.1. pugixml would leave an invalid reference in the text, where S3 refuses the document.
 bool AppendResolved(std::string_view raw, std::string& text) {
-  for (text += Take("&", raw); !raw.empty(); text += Take("&", raw)) {
+  while (raw.find('&') != std::string_view::npos) {
+    text += Take("&", raw);
+    if (raw.find(';') == std::string_view::npos) return false;
     const std::string_view name = Take(";", raw);
     const auto* const entity = std::ranges::find(kEntities, name, &std::pair<std::string_view, char>::first);
     std::optional<std::uint64_t> code;
@@ -27,6 +29,7 @@ bool AppendResolved(std::string_view raw, std::string& text) {
     if (!code || *code > 0x10ffff) return false;
     core::AppendUtf8(static_cast<std::uint32_t>(*code), text);
   }
+  text += raw;
   return true;
 }
 
