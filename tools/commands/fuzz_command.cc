@@ -280,7 +280,7 @@ absl::Status FuzzSession::Resume() {
   results_.max_undecided = {options_.max_undecided.value_or(kUsualMaxUndecided)};
   runs_before_ = results_.runs;
   cells_then_ = results_.cells.size();
-  found_ = results_.violated;
+  found_ = results_.unexpected;
   if (resumes) {
     std::fprintf(stderr, "resuming after %s of the interrupted campaign\n", runs.c_str());
   } else if (was_interrupted && !options_.output.quiet) {
@@ -559,9 +559,9 @@ absl::Status FuzzSession::WriteJUnit(const std::string& error) const {
 
 std::vector<TestCase> FuzzSession::TestCases() const {
   std::vector<TestCase> cases;
-  for (const auto& [monitor, total] : results_.judged) {
+  for (const auto& [monitor, total] : results_.monitors) {
     TestCase test{"fuzz", monitor, "", "", ""};
-    if (total.times == 0) test.skipped = "it made no check";
+    if (total.judged == 0) test.skipped = "it made no check";
     std::set<std::string> causes;
     for (const auto& [run, finding] : results_.findings) {
       if (finding.monitor != monitor || !causes.insert(finding.cause).second) continue;

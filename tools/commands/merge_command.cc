@@ -48,7 +48,7 @@ bool GoesFurther(const FuzzResults& kept, const FuzzResults& merged) {
   const auto is_covered = [](const ShardProgress& before, const ShardProgress& after) {
     return before.First() <= after.First();
   };
-  return kept.runs > merged.runs || kept.violated > merged.violated ||
+  return kept.runs > merged.runs || kept.unexpected > merged.unexpected ||
          !std::ranges::equal(kept.shares, merged.shares, is_covered);
 }
 
@@ -95,7 +95,7 @@ class Merge {
       }
       if (!GoesFurther(kept, merged->second)) continue;
       return absl::InvalidArgumentError(out.folder() + ": has results of this campaign that the merge would lose (" +
-                                        Count(kept.runs, "run") + ", " + Grouped(kept.violated) +
+                                        Count(kept.runs, "run") + ", " + Grouped(kept.unexpected) +
                                         " violated); give a new folder as OUT");
     }
     absl::Status status;

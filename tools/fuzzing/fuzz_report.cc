@@ -53,7 +53,7 @@ CoverageAxes AxesIn(const FuzzResults& results, const std::string& protocol) {
 std::size_t AllCells(const FuzzResults& results) {
   std::size_t cells = 0;
   for (const std::string& protocol : Protocols(results)) {
-    cells += results.struck.size() * AxesIn(results, protocol).cells.size();
+    cells += results.faults.size() * AxesIn(results, protocol).cells.size();
   }
   return cells;
 }
@@ -64,7 +64,7 @@ std::string UnmetText(const FuzzResults& results) {
   std::string text;
   for (const std::string& protocol : Protocols(results)) {
     const CoverageAxes axes = AxesIn(results, protocol);
-    for (const auto& [fault, total] : results.struck) {
+    for (const auto& [fault, total] : results.faults) {
       std::string unmet;
       for (const auto& [role, phase] : axes.cells) {
         if (!results.cells.contains(absl::StrCat(protocol, " ", fault, " ", role, " ", phase)))
@@ -131,18 +131,18 @@ std::string UnusedText(const FuzzResults& results) {
 
 std::string CoverageText(const FuzzResults& results, const Style& style, bool verbose) {
   std::set<std::string> unjudged, harmless;
-  for (const auto& [name, total] : results.judged) {
-    if (total.times == 0) unjudged.insert(name);
+  for (const auto& [name, total] : results.monitors) {
+    if (total.judged == 0) unjudged.insert(name);
   }
-  for (const auto& [name, total] : results.struck) {
+  for (const auto& [name, total] : results.faults) {
     if (total.effects == 0) harmless.insert(name);
   }
-  std::string text = "  checked     " + Grouped(results.judged.size() - unjudged.size()) + " of " +
-                     Grouped(results.judged.size()) + " invariants" +
+  std::string text = "  checked     " + Grouped(results.monitors.size() - unjudged.size()) + " of " +
+                     Grouped(results.monitors.size()) + " invariants" +
                      (unjudged.empty() ? "" : style.Doubtful("; no run reached" + Names(unjudged))) + "\n";
   text += NotJudgedLines(results.rules, verbose) + UnusedText(results);
-  text += "  faults      " + Grouped(results.struck.size() - harmless.size()) + " of " +
-          Grouped(results.struck.size()) + " kinds had an effect" +
+  text += "  faults      " + Grouped(results.faults.size() - harmless.size()) + " of " +
+          Grouped(results.faults.size()) + " kinds had an effect" +
           (harmless.empty() ? "" : style.Doubtful("; without effect:" + Names(harmless))) + "\n";
   if (!verbose) return text;
   text += "  coverage    " + Grouped(results.cells.size()) + " of " + Grouped(AllCells(results)) +
@@ -157,7 +157,7 @@ void WriteTotals(FieldWriter& out, const FuzzResults& results) {
   out.Whole("runs", results.runs);
   out.Whole("events", results.events);
   out.Whole("as_expected", results.as_expected);
-  out.Whole("violated", results.violated);
+  out.Whole("violated", results.unexpected);
   out.Whole("inconclusive", results.inconclusive);
   out.Whole("missed", results.missed);
   out.Whole("repeated", results.repeated);
@@ -298,10 +298,10 @@ std::string FuzzText(const FuzzResults& results, const Style& style, bool verbos
 }
 
 std::string FuzzText(const FuzzResults& results, const Style& style, bool verbose, const RepeatCommand& repeat) {
-  const bool is_green = results.violated == 0 && results.spans.may_have_lost();
+  const bool is_green = results.unexpected == 0 && results.spans.may_have_lost();
   const std::string losses = is_green ? BackendLossText(results.spans) : BriefLossText(results.spans);
   std::string text = "fuzz          " + Count(results.runs, "run") + "  " + Grouped(results.as_expected) +
-                     " as expected  " + Grouped(results.violated) + " violated  " + Grouped(results.inconclusive) +
+                     " as expected  " + Grouped(results.unexpected) + " violated  " + Grouped(results.inconclusive) +
                      " inconclusive  " + (results.spans.may_have_lost() ? losses + "  " : "") +
                      Grouped(results.events) + " events\n";
   if (results.missed > 0)

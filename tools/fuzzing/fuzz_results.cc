@@ -6,7 +6,6 @@
 #include <tuple>
 
 #include "scenarios/format/text.h"
-#include "sim/programs/report.h"
 #include "tools/fuzzing/fuzz.pb.h"
 #include "tools/fuzzing/stored_totals.h"
 
@@ -162,31 +161,10 @@ std::uint64_t ShardProgress::Upcoming(std::uint64_t count) const {
 }
 
 void FuzzResults::Add(const std::string& protocol, const sim::Report& report) {
-  ++runs;
-  events += report.events;
-  as_expected += report.as_expected;
-  violated += report.violation && !report.as_expected;
-  inconclusive += report.outcome == sim::Outcome::kInconclusive;
-  missed += report.missed;
-  if (!report.known_gap.empty()) ++known_gaps[report.known_gap];
-  const sim::programs::ProgramsReport& programs = sim::programs::ReportOf(report);
-  if (!programs.unsupported.empty()) ++unsupported[scenarios::Printable(programs.unsupported)];
-  sim::AddAssertionCounts(programs.assertions, assertions);
-  sim::AddAssertionCounts(report.assertions, assertions);
-  if (report.spans) spans.Add(SpanTotals::Of(*report.spans));
+  AddAmounts(report);
+  AddVerdict(report);
   if (report.tiers) decided_too_early += report.tiers->traces.decided_too_early;
   digests = Sum(digests, report.digest);
-  for (const sim::MonitorReport& monitor : report.monitors) {
-    Judged& total = judged[monitor.name];
-    total.times += monitor.judged;
-    total.violated += monitor.outcome == sim::Outcome::kViolated;
-    total.inconclusive += monitor.outcome == sim::Outcome::kInconclusive;
-  }
-  for (const sim::FaultReport& fault : report.faults) {
-    struck[fault.kind].windows += fault.windows;
-    struck[fault.kind].effects += fault.effects;
-  }
-  rules.Add(report);
   for (const auto& [kind, name, is_used] : report.parts) {
     const std::string_view of_kind = sim::ProtocolPart::kKindNames[static_cast<std::size_t>(kind)];
     parts[protocol + " " + std::string(of_kind) + " " + std::string(name)] += is_used ? 1 : 0;
@@ -246,21 +224,21 @@ std::string PrintFuzzResults(const FuzzResults& results) {
   proto.set_runs(results.runs);
   proto.set_events(results.events);
   proto.set_as_expected(results.as_expected);
-  proto.set_violated(results.violated);
+  proto.set_violated(results.unexpected);
   proto.set_inconclusive(results.inconclusive);
   proto.set_missed(results.missed);
   proto.set_skipped(results.skipped);
   proto.set_decided_too_early(results.decided_too_early);
   proto.set_repeated_runs(results.repeated);
   proto.set_digests(core::ToHex(results.digests));
-  for (const auto& [name, total] : results.judged) {
+  for (const auto& [name, total] : results.monitors) {
     auto& added = *proto.add_judged();
     added.set_monitor(name);
-    added.set_times(total.times);
+    added.set_times(total.judged);
     added.set_violated(total.violated);
     added.set_inconclusive(total.inconclusive);
   }
-  for (const auto& [name, total] : results.struck) {
+  for (const auto& [name, total] : results.faults) {
     auto& added = *proto.add_struck();
     added.set_fault(name);
     added.set_windows(total.windows);
@@ -344,7 +322,7 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   results.runs = proto.runs();
   results.events = proto.events();
   results.as_expected = proto.as_expected();
-  results.violated = proto.violated();
+  results.unexpected = proto.violated();
   results.inconclusive = proto.inconclusive();
   results.missed = proto.missed();
   results.skipped = proto.skipped();
@@ -354,9 +332,10 @@ absl::StatusOr<FuzzResults> ParseFuzzResults(std::string_view text, const std::s
   if (!digests.ok()) return absl::InvalidArgumentError(where.Error("digests", std::string(digests.status().message())));
   results.digests = *digests;
   for (const auto& one : proto.judged())
-    results.judged[one.monitor()] = {one.times(), one.violated(), one.inconclusive()};
+    results.monitors[one.monitor()] = {
+        .violated = one.violated(), .inconclusive = one.inconclusive(), .judged = one.times()};
   for (const auto& one : proto.struck()) {
-    if (!one.fault().starts_with(kBeforeOperation)) results.struck[one.fault()] = {one.windows(), one.effects()};
+    if (!one.fault().starts_with(kBeforeOperation)) results.faults[one.fault()] = {one.windows(), one.effects()};
   }
   for (const auto& one : proto.cell()) results.cells[one.name()] = one.runs();
   for (const auto& one : proto.drawn()) {
@@ -412,40 +391,21 @@ absl::StatusOr<FuzzResults> Join(const FuzzResults& a, const FuzzResults& b) {
   if (a.program != b.program) joined.program.clear();
   joined.shares.insert(joined.shares.end(), b.shares.begin(), b.shares.end());
   joined.shares = Joined(std::move(joined.shares));
-  joined.runs += b.runs;
-  joined.events += b.events;
-  joined.as_expected += b.as_expected;
-  joined.violated += b.violated;
-  joined.inconclusive += b.inconclusive;
-  joined.missed += b.missed;
+  joined.Join(b);
   joined.skipped += b.skipped;
   joined.decided_too_early += b.decided_too_early;
   joined.repeated += b.repeated;
   joined.digests = Sum(a.digests, b.digests);
-  for (const auto& [name, total] : b.judged) {
-    FuzzResults::Judged& sum = joined.judged[name];
-    sum = {sum.times + total.times, sum.violated + total.violated, sum.inconclusive + total.inconclusive};
-  }
-  for (const auto& [name, total] : b.struck) {
-    FuzzResults::Struck& sum = joined.struck[name];
-    sum = {sum.windows + total.windows, sum.effects + total.effects};
-  }
   for (const auto& [name, runs] : b.cells) joined.cells[name] += runs;
   for (const auto& [protocol, coverage] : b.parameters) joined.parameters[protocol].Join(coverage);
   joined.findings.insert(b.findings.begin(), b.findings.end());
   for (const auto& [kind, runs] : b.further) joined.further[kind] += runs;
-  for (const auto& [reason, runs] : b.known_gaps) joined.known_gaps[reason] += runs;
-  for (const auto& [reason, runs] : b.unsupported) joined.unsupported[reason] += runs;
   for (const auto& [kind, traits] : b.traits) joined.traits[kind].Join(traits);
   for (const auto& [kind, canary] : b.canaries) {
     FuzzResults::Canary& sum = joined.canaries[kind];
     sum = {sum.runs + canary.runs, sum.found + canary.found};
   }
-  for (const auto& [target, total] : b.demands) joined.demands[target].Join(total);
   joined.max_undecided = {std::min(a.max_undecided.parts_per_billion, b.max_undecided.parts_per_billion)};
-  sim::AddAssertionCounts(b.assertions, joined.assertions);
-  joined.spans.Add(b.spans);
-  joined.rules.Join(b.rules);
   for (const auto& [name, runs] : b.parts) joined.parts[name] += runs;
   joined.stopped_at_violation |= b.stopped_at_violation;
   joined.sources.insert(b.sources.begin(), b.sources.end());

@@ -10,13 +10,10 @@
 
 #include "absl/status/statusor.h"
 #include "protocols/core/fingerprint.h"
-#include "sim/assertion_counts.h"
 #include "sim/report.h"
-#include "tools/applicability/rule_coverage.h"
 #include "tools/experiments/parameter_coverage.h"
+#include "tools/experiments/run_totals.h"
 #include "tools/fuzzing/traits.h"
-#include "tools/tallies/span_totals.h"
-#include "tools/verdicts/demand_totals.h"
 
 namespace tools {
 
@@ -60,13 +57,7 @@ using SourceHashes = std::map<std::string, std::string>;
 // Only so many are kept: those with the first paths.
 inline constexpr std::size_t kMostSources = 10'000;
 
-struct FuzzResults {
-  struct Judged {
-    std::uint64_t times = 0, violated = 0, inconclusive = 0;
-  };
-  struct Struck {
-    std::uint64_t windows = 0, effects = 0;
-  };
+struct FuzzResults : RunTotals {
   struct Canary {
     std::uint64_t runs = 0, found = 0;
   };
@@ -77,28 +68,19 @@ struct FuzzResults {
   std::uint64_t first_seed = 0;
   std::vector<std::string> targets;
   std::vector<ShardProgress> shares;
-  std::uint64_t runs = 0, events = 0, as_expected = 0, violated = 0, inconclusive = 0, repeated = 0;
-  std::uint64_t missed = 0;         // runs without the violation that their scenario expects
-  core::Fingerprint digests{0, 0};  // a sum: the order of the runs does not matter
-  std::map<std::string, Judged> judged;
-  std::map<std::string, Struck> struck;
+  std::uint64_t repeated = 0;
+  core::Fingerprint digests{0, 0};                      // a sum: the order of the runs does not matter
   std::map<std::string, std::uint64_t> cells;           // number of runs per cell, such as "raft crash leader writing"
   std::map<std::string, ParameterCoverage> parameters;  // of swarms, by protocol
   std::map<std::uint64_t, ShrunkViolation> findings;    // by run
   std::map<Kind, std::uint64_t> further;                // violations that were only counted
-  std::map<std::string, std::uint64_t> known_gaps;      // violations that are no failure, by reason
-  std::map<Kind, Traits> traits;    // of the runs with an unexpected violation; monitor "": of the runs that passed
-  std::map<Kind, Canary> canaries;  // of the targets that expect a violation
-  std::map<std::string, std::uint64_t> unsupported{};  // runs of programs, by reason
-  sim::AssertionCounts assertions{};
-  SpanTotals spans{};
+  std::map<Kind, Traits> traits;        // of the runs with an unexpected violation; monitor "": of the runs that passed
+  std::map<Kind, Canary> canaries;      // of the targets that expect a violation
   std::uint64_t skipped = 0;            // seeds, which are not among `runs`; see repeat_rates.h
   std::uint64_t decided_too_early = 0;  // traces
-  DemandTotals demands{};
-  sim::Ratio max_undecided{};         // of each target's runs
-  bool stopped_at_violation = false;  // before its runs or its time were used up
+  sim::Ratio max_undecided{};           // of each target's runs
+  bool stopped_at_violation = false;    // before its runs or its time were used up
   SourceHashes sources{};
-  RuleCoverage rules{};
   std::map<std::string, std::uint64_t> parts{};  // the runs that used each one, such as "raft message Vote"
 
   void Add(const std::string& protocol, const sim::Report& report);

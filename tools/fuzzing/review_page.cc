@@ -176,7 +176,7 @@ Html Totals(const Review& review) {
   const FuzzResults& results = *review.results;
   return Html::Element("p", Count(results.runs, "run") + " of " + Count(results.targets.size(), "target") +
                                 " from seed " + std::to_string(results.first_seed) + ", by version " + results.version +
-                                ": " + Grouped(results.as_expected) + " as expected, " + Grouped(results.violated) +
+                                ": " + Grouped(results.as_expected) + " as expected, " + Grouped(results.unexpected) +
                                 " violated, " + Grouped(results.missed) + " without their expected violation, " +
                                 Grouped(results.inconclusive) + " inconclusive.");
 }

@@ -16,6 +16,7 @@
 #include "tools/support/number_text.h"
 #include "tools/views/columns.h"
 #include "tools/views/story_text.h"
+#include "tools/views/wrapping.h"
 #include "tools/views/xml.h"
 
 namespace tools {

@@ -17,6 +17,7 @@
 #include "tools/views/judgement_text.h"
 #include "tools/views/report_text.h"
 #include "tools/views/table.h"
+#include "tools/views/wrapping.h"
 
 namespace tools {
 namespace {

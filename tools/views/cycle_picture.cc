@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "tools/views/columns.h"
+#include "tools/views/wrapping.h"
 #include "tools/views/xml.h"
 
 namespace tools {
@@ -27,26 +28,21 @@ std::string LabelOf(const History& history, const Counterexample::Edge& edge) {
                                        : std::string(edge.kind));
 }
 
-std::vector<std::string> Wrapped(const std::string& text) {
-  std::vector<std::string> lines(1);
-  for (const absl::string_view word : absl::StrSplit(text, ' ')) {
-    if (!lines.back().empty() && TextWidth(lines.back()) + word.size() >= kColumns) lines.emplace_back();
-    absl::StrAppend(&lines.back(), lines.back().empty() ? "" : " ", word);
-  }
-  return lines;
+std::vector<std::string> LinesOf(const std::string& text) {
+  return absl::StrSplit(WrappedText(text, kColumns, 0, ""), '\n');
 }
 
 // Draws from top to bottom. All sizes are in pixels.
 class Canvas {
  public:
   void Paragraph(const std::string& text, const char* style) {
-    for (const std::string& line : Wrapped(text)) Write(kMargin, top_ += kLine, line, style);
+    for (const std::string& line : LinesOf(text)) Write(kMargin, top_ += kLine, line, style);
     top_ += kLine / 2;
   }
 
   // Returns the height of its middle.
   int Box(const History& history, const consistency::Operation& operation, const char* fill) {
-    const std::vector<std::string> lines = Wrapped(consistency::Text(history, operation));
+    const std::vector<std::string> lines = LinesOf(consistency::Text(history, operation));
     const int height = kLine * (static_cast<int>(lines.size()) + 1) + kLine / 2 + 4, middle = top_ + height / 2;
     absl::StrAppend(&body_, R"(<rect x=")", kLeft, R"(" y=")", top_, R"(" width=")", kWidth - kLeft - kMargin,
                     R"(" height=")", height, R"(" rx="6" stroke="#8792a2" fill=")", fill, R"("/>)", "\n");

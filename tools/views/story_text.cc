@@ -9,6 +9,7 @@
 #include "tools/explaining/brief_messages.h"
 #include "tools/support/number_text.h"
 #include "tools/views/waterfall_text.h"
+#include "tools/views/wrapping.h"
 
 namespace tools {
 namespace {
@@ -110,19 +111,6 @@ void WriteStoryLine(const story::Story& story, const story::Line& line, FieldWri
 }
 
 }  // namespace
-
-std::vector<std::string> WrappedRows(std::string text, std::size_t width, std::size_t most) {
-  std::vector<std::string> rows;
-  while (!text.empty() && rows.size() < most) {
-    std::string row = Fitted(text, width);
-    const std::size_t space = row.rfind(' ');
-    if (row != text && space != std::string::npos && space > width / 2) row.resize(space + 1);
-    text.erase(0, row.size());
-    rows.push_back(std::move(row));
-  }
-  if (!text.empty()) rows.back() += "…";
-  return rows;
-}
 
 std::string ProgramsOfStory(const story::Story& story) {
   std::string text;

@@ -11,9 +11,6 @@
 
 namespace tools {
 
-// At most this many rows, broken at spaces where possible.
-std::vector<std::string> WrappedRows(std::string text, std::size_t width, std::size_t most);
-
 // "n0 n1: etcd"
 std::string ProgramsOfStory(const story::Story& story);
 // A table of at most this many lines, each with its event and time.

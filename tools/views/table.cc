@@ -11,6 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "tools/views/columns.h"
+#include "tools/views/wrapping.h"
 
 namespace tools {
 namespace table {
@@ -331,19 +332,6 @@ std::string TableText(const Table& table, const TableOptions& options) {
   table::Rows rows;
   for (const TableRow& row : table.rows) rows.push_back(&row);
   return table::SheetText(table, rows, options);
-}
-
-std::string WrappedText(const std::string& text, std::size_t width, std::size_t begun, const std::string& indent) {
-  std::string wrapped;
-  std::size_t used = begun;
-  const std::vector<std::string> words = absl::StrSplit(text, ' ');
-  for (std::size_t i = 0; i < words.size(); ++i) {
-    const bool breaks = i > 0 && used > indent.size() && used + 1 + TextWidth(words[i]) > width;
-    const std::string before = breaks ? "\n" + indent : i > 0 ? " " : "";
-    used = (breaks ? indent.size() : used + before.size()) + TextWidth(words[i]);
-    absl::StrAppend(&wrapped, before, words[i]);
-  }
-  return wrapped;
 }
 
 }  // namespace tools

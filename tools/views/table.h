@@ -50,7 +50,4 @@ std::size_t TableWidth();
 
 std::string TableText(const Table& table, const TableOptions& options);
 
-// Breaks the text between words. The first line already has `begun` characters, and the others begin with `indent`.
-std::string WrappedText(const std::string& text, std::size_t width, std::size_t begun, const std::string& indent);
-
 }  // namespace tools

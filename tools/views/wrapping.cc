@@ -1,7 +1,13 @@
 #include "tools/views/wrapping.h"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_split.h"
+#include "tools/views/columns.h"
+#include "tools/views/terminal.h"
 
 namespace tools {
 namespace wrapping {
@@ -97,6 +103,32 @@ std::string Wrapped(std::string_view text, std::size_t width,
     text.remove_prefix(std::min(line.size() + 1, text.size()));
   }
   return out;
+}
+
+std::string WrappedText(const std::string& text, std::size_t width, std::size_t begun, const std::string& indent) {
+  std::string wrapped;
+  std::size_t used = begun;
+  const std::vector<std::string> words = absl::StrSplit(text, ' ');
+  for (std::size_t i = 0; i < words.size(); ++i) {
+    const bool breaks = i > 0 && used > indent.size() && used + 1 + TextWidth(words[i]) > width;
+    const std::string before = breaks ? "\n" + indent : i > 0 ? " " : "";
+    used = (breaks ? indent.size() : used + before.size()) + TextWidth(words[i]);
+    absl::StrAppend(&wrapped, before, words[i]);
+  }
+  return wrapped;
+}
+
+std::vector<std::string> WrappedRows(std::string text, std::size_t width, std::size_t most) {
+  std::vector<std::string> rows;
+  while (!text.empty() && rows.size() < most) {
+    std::string row = Fitted(text, width);
+    const std::size_t space = row.rfind(' ');
+    if (row != text && space != std::string::npos && space > width / 2) row.resize(space + 1);
+    text.erase(0, row.size());
+    rows.push_back(std::move(row));
+  }
+  if (!text.empty()) rows.back() += "…";
+  return rows;
 }
 
 }  // namespace tools

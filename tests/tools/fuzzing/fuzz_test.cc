@@ -484,7 +484,7 @@ FuzzResults Part(std::uint64_t index, std::uint64_t of) {
   part.targets = {"swarm raft 0123"};
   part.shares = {{index, of, 12}};
   part.runs = part.demands["swarm raft"].runs = 12 / of;
-  part.judged["vote-once"] = {100, 1, 0};
+  part.monitors["vote-once"] = {.violated = 1, .judged = 100};
   part.cells = {{"raft crash leader writing", 1 + index}};
   part.known_gaps = {{"the disk lied", 1 + index}};
   part.digests = core::FingerprintOf(index);

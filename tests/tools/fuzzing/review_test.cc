@@ -29,8 +29,8 @@ FuzzResults Night(const std::vector<std::string>& causes, const std::string& ver
   results.targets = {"swarm raft 0123"};
   results.shares = {{0, 1, 100}};
   results.runs = 100;
-  results.violated = causes.size();
-  results.as_expected = results.runs - results.violated;
+  results.unexpected = causes.size();
+  results.as_expected = results.runs - results.unexpected;
   for (std::uint64_t run = 0; run < causes.size(); ++run)
     results.findings[run] = {run, run + 1, "swarm raft", "vote-once", causes[run], "9 -> 1"};
   return results;
