@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace scenarios {
 namespace {

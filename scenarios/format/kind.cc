@@ -7,7 +7,7 @@
 #include "protocols/core/packed.h"
 #include "protocols/core/saved_text.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/format/tokens.h"
 #include "scenarios/program_name.h"
 #include "scenarios/roots/pack.h"

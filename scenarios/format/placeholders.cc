@@ -11,7 +11,7 @@
 #include "absl/strings/str_split.h"
 #include "protocols/core/hex.h"
 #include "protocols/core/nearest.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace scenarios {
 namespace {

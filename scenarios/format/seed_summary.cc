@@ -6,8 +6,8 @@
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/format/stall_list.h"
-#include "scenarios/format/text.h"
 
 namespace scenarios {
 namespace {

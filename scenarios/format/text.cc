@@ -16,7 +16,6 @@
 #include "google/protobuf/text_format.h"
 #include "protocols/core/check.h"
 #include "protocols/core/params.h"
-#include "protocols/core/utf8.h"
 #include "scenarios/format/field_guide.h"
 #include "scenarios/format/placeholders.h"
 #include "scenarios/format/tokens.h"
@@ -28,10 +27,6 @@ using google::protobuf::Descriptor;
 using google::protobuf::FieldDescriptor;
 using google::protobuf::Message;
 using google::protobuf::TextFormat;
-
-bool IsControl(char c) { return static_cast<unsigned char>(c) < 0x20 || c == 0x7F; }
-
-bool IsPlainText(std::string_view text) { return core::IsUtf8(text) && std::ranges::none_of(text, IsControl); }
 
 std::string At(const std::string& file, const Token& token) {
   return absl::StrCat(file, ":", token.line, ":", token.column);
@@ -345,20 +340,6 @@ std::vector<std::string> FieldNames(const Descriptor& type) {
   names.reserve(static_cast<std::size_t>(type.field_count()));
   for (int i = 0; i < type.field_count(); ++i) names.emplace_back(type.field(i)->name());
   return names;
-}
-
-std::string Printable(std::string_view text) {
-  std::string out;
-  while (!text.empty()) {
-    const std::size_t length = core::Utf8Length(text);
-    const bool is_c1 =
-        length == 2 && text[0] == '\xC2' && static_cast<unsigned char>(text[1]) < 0xA0;  // U+0080..U+009F
-    // Callers rely on one mark for each byte.
-    out += length == 0 || IsControl(text[0]) || is_c1 ? std::string(is_c1 ? "??" : "?")
-                                                      : std::string(text.substr(0, length));
-    text.remove_prefix(std::max<std::size_t>(1, length));
-  }
-  return out;
 }
 
 std::string Locations::Of(std::string_view path) const {

@@ -16,6 +16,7 @@
 
 #include "absl/status/status.h"
 #include "google/protobuf/message.h"
+#include "scenarios/format/printable.h"
 
 namespace scenarios {
 
@@ -30,9 +31,6 @@ struct Locations {
   // Formats one line: position, path, problem. Replaces control characters.
   std::string Error(std::string_view path, std::string_view problem) const;
 };
-
-// Replaces control characters, so that a hostile file cannot drive a terminal.
-std::string Printable(std::string_view text);
 
 // Parses all of `text` into `message`. Strings must be UTF-8 without control characters. An unknown field is an error
 // that names the nearest known one. The status lists all errors, one per line, and `message` holds the best guess at

@@ -4,8 +4,8 @@
 #include <set>
 
 #include "absl/strings/str_join.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/format/program_trust.h"
-#include "scenarios/format/text.h"
 
 namespace scenarios {
 namespace replacement {

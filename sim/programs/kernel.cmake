@@ -4,7 +4,7 @@
 add_library(faultline_tracer STATIC)
 target_link_libraries(faultline_tracer PUBLIC faultline_sim)
 set(PROGRAMS ${CMAKE_CURRENT_LIST_DIR})
-target_sources(faultline_sim PRIVATE ${PROGRAMS}/root.cc)
+target_sources(faultline_sim PRIVATE ${PROGRAMS}/plan.cc ${PROGRAMS}/root.cc)
 set(FAULTLINE_TRACES OFF)
 if(NOT LINUX OR NOT CMAKE_SYSTEM_PROCESSOR STREQUAL x86_64 OR NOT CMAKE_SIZEOF_VOID_P EQUAL 8 OR CMAKE_CROSSCOMPILING)
   faultline_leaves_out("whole programs as nodes" "they need x86-64 Linux")

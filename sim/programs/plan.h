@@ -179,4 +179,8 @@ inline void Shift(FaultWindow& window, core::Duration by) {
   if (window.when && window.when->since != core::Duration{}) window.when->since += by;
 }
 
+// "shop", or "shop/1" if the program has several nodes; then "backend", "c0", "c1", …
+// Without services, only the object store has a name.
+std::vector<std::string> NamesOfMachines(const Plan& plan);
+
 }  // namespace sim::programs

@@ -25,6 +25,7 @@ class SeedFile;
 namespace tools {
 
 struct Counterfactuals;
+struct Question;
 struct ShrinkOptions;
 struct ShrinkOutcome;
 namespace story {
@@ -63,6 +64,10 @@ struct Overrides {
   // A story takes the place of the causal past, and of the last events.
   story::Story (*tell)(const sim::Report&, const consistency::History&,
                        const std::optional<consistency::Counterexample>&) = nullptr;
+  // Likewise for the span or trace of a question. Nothing: no call or export of the run has it.
+  std::optional<story::Story> (*tell_trace)(const sim::Report&, const Question&) = nullptr;
+  // Likewise for a stored span, which the notes follow; see story::NoteSpans.
+  story::Story (*tell_span)(const sim::Report&, story::Story notes) = nullptr;
   absl::StatusOr<ShrinkOutcome> (*shrink)(const SeedFile&, const ShrinkOptions&,
                                           const std::function<void(const ShrinkOutcome&)>&) = nullptr;
   Counterfactuals (*ablate)(const SeedFile&, const std::string& monitor, const ShrinkOptions&) = nullptr;

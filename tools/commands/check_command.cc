@@ -26,7 +26,7 @@
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/commands/command.h"
 #include "tools/commands/printing.h"
 #include "tools/comparing/comparison.h"

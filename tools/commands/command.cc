@@ -6,8 +6,8 @@
 #include <thread>
 
 #include "protocols/core/params.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/format/program_trust.h"
-#include "scenarios/format/text.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 

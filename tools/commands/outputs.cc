@@ -9,7 +9,7 @@
 #include <filesystem>
 
 #include "protocols/tracing/files/trace_files.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace tools {
 namespace {

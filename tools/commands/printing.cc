@@ -4,7 +4,7 @@
 #include <cstdio>
 #include <sstream>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/commands/command.h"
 #include "tools/experiments/confirmation.h"
 #include "tools/experiments/notes.h"

@@ -17,10 +17,9 @@
 #include "invariants/traits.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/tracing/otlp.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "sim/programs/plan.h"
 #include "tools/binding/observer.h"
-#include "tools/programs/services/circumstances.h"
 
 namespace tools {
 namespace {
@@ -114,7 +113,7 @@ void NameSpan(const Experiment& experiment, const sim::RunOptions& request, sim:
 }  // namespace
 
 std::vector<std::string> NodeNamesOf(const Experiment& experiment) {
-  if (!experiment.traffic) return programs::services::NamesOfNodes(experiment.scenario.plan);
+  if (!experiment.traffic) return sim::programs::NamesOfMachines(experiment.scenario.plan);
   const collector::Traffic& traffic = *experiment.traffic;
   std::vector<std::string> names;
   std::set<std::string> taken;

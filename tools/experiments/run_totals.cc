@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "sim/programs/report.h"
 #include "tools/verdicts/verdict.h"
 

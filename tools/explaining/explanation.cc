@@ -24,7 +24,6 @@
 #include "tools/explaining/story.h"
 #include "tools/explaining/told_wait.h"
 #include "tools/explaining/way_lines.h"
-#include "tools/explaining/wire_story.h"
 #include "tools/support/number_text.h"
 #include "tools/support/workers.h"
 #include "tools/verdicts/verdict.h"
@@ -67,7 +66,7 @@ class Explainer {
     told_.report = *std::move(report);
     if (tell_ != nullptr && explains_violation()) told_.event_to_debug = violation().details.crash_event;
     if (tell_ != nullptr && asks_wire_) {
-      asked_ = story::SubjectOfQuestion(told_.report, question_);
+      asked_ = experiment_.protocol->ways.tell_trace(told_.report, question_);
       if (!asked_) return absl::NotFoundError("no call or export of this run has that span or trace");
     }
     told_.last_event = last_ = LastEventOf(told_.report);
@@ -314,10 +313,10 @@ class Explainer {
   }
 
   void TellPrograms() {
-    const auto story =
-        std::make_shared<story::Story>(asked_         ? story::TellTrace(told_.report, *asked_)
-                                       : notes_.trace ? story::TellStoredSpan(told_.report, std::move(notes_))
-                                                      : tell_(told_.report, told_.history, told_.seen));
+    const auto story = std::make_shared<story::Story>(
+        asked_         ? *std::move(asked_)
+        : notes_.trace ? experiment_.protocol->ways.tell_span(told_.report, std::move(notes_))
+                       : tell_(told_.report, told_.history, told_.seen));
     if (how_.all) story->most_explained = story::kAllLines;
     for (const story::Line* line : story->Choose(story->most_explained)) {
       if (told_.steps.empty() || told_.steps.back().event != line->event)
@@ -433,7 +432,7 @@ class Explainer {
       (question_.empty() || question_.is_about_spans()) && sim::programs::StoresTraces(experiment_.scenario.plan);
   const decltype(Overrides::tell) tell_ =
       question_.empty() || asks_wire_ || follows_span_ ? experiment_.protocol->ways.tell : nullptr;
-  std::optional<sim::programs::TraceSubject> asked_;
+  std::optional<story::Story> asked_;
   Experiment drawn_;  // by a swarm
   RecordedHistory recorded_;
   story::Story notes_;

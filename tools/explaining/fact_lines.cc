@@ -1,5 +1,7 @@
 // Puts the facts of protocols into words, and gives each its topics. A fact that has no words here is told as it
 // prints: "n1 announces Promoted{t2}".
+#include "tools/explaining/fact_lines.h"
+
 #include <algorithm>
 #include <memory>
 #include <set>
@@ -7,14 +9,8 @@
 #include <utility>
 #include <variant>
 
-#include "protocols/core/facts/coordination_facts.h"
-#include "protocols/core/facts/member_facts.h"
-#include "protocols/core/facts/paxos_facts.h"
-#include "protocols/core/facts/read_facts.h"
-#include "protocols/core/facts/zab_facts.h"
 #include "tools/binding/observer.h"
 #include "tools/experiments/names.h"
-#include "tools/explaining/announced_lines.h"
 #include "tools/explaining/collector_steps.h"
 #include "tools/explaining/protocol_story.h"
 #include "tools/explaining/verdict_names.h"
@@ -254,19 +250,6 @@ Line Say(const Announcer& /*by*/, const f::SagaEnded& x) {
   return Says(Texts("ends saga ", x.saga, x.completed ? " as completed" : " as compensated"), x.saga);
 }
 
-using Worded =
-    std::variant<f::Invoked, f::Returned, f::Abandoned, f::EpochEntered, f::VoteCast, f::LeaderElected,
-                 f::LeaderFollowed, f::EntryAppended, f::LogTruncated, f::LogRecovered, f::MatchAdvanced, f::Committed,
-                 f::EntryApplied, f::RequestAcknowledged, f::CommandExecuted, f::SnapshotTaken, f::SnapshotRestored,
-                 f::MembershipAdopted, f::ReadPermitted, f::CurrentEpochSet, f::TransactionBroadcast,
-                 f::TransactionDelivered, f::BallotPromised, f::ValueProposed, f::ValueAccepted, f::ValueRecovered,
-                 f::ValueChosen, f::ValueStored, f::UpdateIssued, f::UpdateKnown, f::UpdateStands, f::UpdateDelivered,
-                 f::DeliveryRecovered, f::UpdateAcknowledged, f::MemberAccused, f::MemberDeclaredDead, f::MemberSeen,
-                 f::ViewInstalled, f::SessionEnded, f::LockGranted, f::LockEntered, f::ResourceAccessed,
-                 f::AccessRefused, f::TransactionBegun, f::TransactionPrepared, f::VotesCollected, f::CommitRecorded,
-                 f::TransactionAborted, f::CommitAnswered, f::TransactionFinished, f::SagaBegun, f::StepApplied,
-                 f::StepCompensated, f::SagaEnded>;
-
 class FactNoter {
  public:
   FactNoter(const Experiment& experiment, std::string_view invariant, std::uint64_t last, std::vector<Line>& lines)
@@ -326,30 +309,24 @@ class FactNoter {
 absl::StatusOr<sim::Report> NoteFacts(ObservedRun run, const Experiment& experiment, std::string_view invariant,
                                       std::uint64_t last, Story& notes) {
   fact_lines::FactNoter noter(experiment, invariant, last, notes.lines);
-  Observer<fact_lines::FactNoter,
-           core::JoinVariants<fact_lines::Worded, std::variant<invariants::Breach, witness::Step>>>
+  Observer<fact_lines::FactNoter, core::JoinVariants<WordedFact, std::variant<invariants::Breach, witness::Step>>>
       observer({&noter});
   return run(&observer);
 }
 
-Line LineOfFact(Lane lane, const programs::Fact& fact) {
-  return std::visit(
-      [lane]<class F>(const F& one) {
-        if constexpr (core::AlternativeOf<F, fact_lines::Worded>) {
-          Line line = fact_lines::Say({core::NodeId{lane}, BallotNames()}, one);
-          line.type = core::TypeName<F>();
-          return line;
-        } else {
-          return Line{};
-        }
-      },
-      fact);
+Line LineOfFact(Lane lane, const WordedFact& fact) {
+  const auto say = [lane]<class F>(const F& one) {
+    Line line = fact_lines::Say({core::NodeId{lane}, BallotNames()}, one);
+    line.type = core::TypeName<F>();
+    return line;
+  };
+  return std::visit(say, fact);
 }
 
 Topic TopicOfRequest(const std::string& request) { return fact_lines::TopicOfText<core::RequestId>(request); }
 Topic TopicOf(core::Index index) { return fact_lines::About(index); }
 Topic TopicOf(core::Epoch epoch) { return fact_lines::About(epoch); }
 
-bool IsNoted(std::string_view type) { return std::ranges::count(core::kTypeNames<fact_lines::Worded>, type) > 0; }
+bool IsNoted(std::string_view type) { return std::ranges::count(core::kTypeNames<WordedFact>, type) > 0; }
 
 }  // namespace tools::story

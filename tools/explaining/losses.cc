@@ -3,7 +3,7 @@
 // Files are matched by name. So a loss has no remark if the program wrote through a mapping or renamed the file.
 #include <algorithm>
 
-#include "tools/explaining/story.h"
+#include "tools/explaining/program_story.h"
 #include "tools/support/number_text.h"
 
 namespace tools::story {

@@ -4,7 +4,7 @@
 #include <cstddef>
 #include <vector>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/binding/availability.h"
 #include "tools/support/number_text.h"
 

@@ -9,10 +9,10 @@
 #include "absl/strings/str_join.h"
 #include "invariants/invariant.h"
 #include "sim/programs/report.h"
-#include "tools/explaining/announced_lines.h"
+#include "tools/explaining/fact_lines.h"
 #include "tools/explaining/line_reader.h"
+#include "tools/explaining/program_story.h"
 #include "tools/explaining/replica_states.h"
-#include "tools/explaining/wire_story.h"
 #include "tools/programs/messages.h"
 
 namespace tools::story {
@@ -186,7 +186,12 @@ class ProgramReader : LineReader {
 
   void ReadAnnounced(Lane lane, const programs::Fact& fact) {
     states_.On(lane, fact, timeline().events[event()].time);
-    Line worded = LineOfFact(lane, fact);
+    Line worded = std::visit(
+        [lane]<class F>(const F& one) {
+          if constexpr (core::AlternativeOf<F, WordedFact>) return LineOfFact(lane, one);
+          return Line{};
+        },
+        fact);
     if (const auto* compacted = std::get_if<programs::LogCompacted>(&fact)) {
       worded = {.kind = Kind::kFact,
                 .text = absl::StrCat("compacts its log up to entry ", compacted->index.value),
@@ -351,8 +356,6 @@ class ProgramReader : LineReader {
 };
 
 }  // namespace
-
-Story ReadLines(const sim::Report& report) { return ReadLines(report, {}); }
 
 Story ReadLines(const sim::Report& report, std::vector<Line> notes) {
   return ProgramReader(report, std::move(notes)).Read();

@@ -6,7 +6,8 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
-#include "tools/explaining/announced_lines.h"
+#include "tools/explaining/fact_lines.h"
+#include "tools/explaining/program_story.h"
 #include "tools/explaining/ranking.h"
 #include "tools/programs/log_lines.h"
 

@@ -10,8 +10,6 @@
 #include "invariants/traits.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/brief_messages.h"
-#include "tools/explaining/wire_story.h"
-#include "tools/programs/acts.h"
 #include "tools/programs/log_lines.h"
 
 namespace tools::story {
@@ -27,10 +25,6 @@ std::string WithSubjects(const Story& story, const Line& line, const std::string
     }
   }
   return subjects + " " + (line.lanes.size() > 1 ? line.plural : text);
-}
-
-std::string WithoutItsTime(const std::string& log) {
-  return programs::WordsOf(programs::acts::Logs{programs::GistOf(log)});
 }
 
 // A Maelstrom operation counts as called only when it arrives.
@@ -102,7 +96,7 @@ std::string Story::Shortened(const Line& line) const {
 
 std::string Story::Caption(const Line& line) const {
   if (line.kind != Kind::kLog) return WithSubjects(*this, line, line.brief.empty() ? line.text : line.brief);
-  return WithSubjects(*this, line, WithoutItsTime(line.log));
+  return WithSubjects(*this, line, "logs: " + programs::GistOf(line.log));
 }
 
 bool Story::Succeeds(const Line& line) const {
@@ -143,17 +137,6 @@ bool IsStall(const sim::Violation& violation) {
   const bool is_of_work =
       has(invariants::kOfHealedCore) || has(invariants::kOfService) || has(invariants::kOfStandstill);
   return is_of_work && !has(invariants::kOfLosses) && !violation.details.span;
-}
-
-Story Tell(const sim::Report& report, const consistency::History& history,
-           const std::optional<consistency::Counterexample>& seen) {
-  if (const auto subject = SubjectOfViolation(report)) return TellTrace(report, *subject);
-  Story story = ReadLines(report);
-  story.is_whole = true;
-  Conclude(story, report.violation ? report.violation->event : report.events, report, history, seen);
-  TraceLosses(story);
-  Rank(story);
-  return story;
 }
 
 }  // namespace tools::story

@@ -171,18 +171,11 @@ struct Story {
 // Whether the violation is of a rule that work must get done, and about no single span.
 bool IsStall(const sim::Violation& violation);
 
-// For programs. A run with a recording and these options has all that Tell needs.
+// For programs. A run with a recording and these options has all that Overrides::tell needs.
 inline constexpr sim::TimelineOptions kWithoutFields{UINT64_MAX};
 
-Story Tell(const sim::Report& report, const consistency::History& history,
-           const std::optional<consistency::Counterexample>& seen);
-
-// The steps of Tell.
-Story ReadLines(const sim::Report& report);
-void TraceLosses(Story& story);
 // Ends the story at this event, and marks the requests that show the report's violation.
 void Conclude(Story& story, std::uint64_t last_event, const sim::Report& report, const consistency::History& history,
               const std::optional<consistency::Counterexample>& seen);
-void Rank(Story& story);
 
 }  // namespace tools::story

@@ -6,8 +6,8 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "invariants/traits.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/format/seed_file.h"
-#include "scenarios/format/text.h"
 #include "sim/programs/report.h"
 #include "sim/programs/wire_log.h"
 

@@ -8,7 +8,7 @@
 
 #include "absl/strings/match.h"
 #include "invariants/traits.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "sim/fault.h"
 #include "sim/node_crash.h"
 #include "sim/programs/plan.h"

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/support/number_text.h"
 #include "tools/views/columns.h"
 #include "tools/views/figure_report.h"

@@ -17,7 +17,7 @@
 #include "absl/strings/str_split.h"
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/roots/pack.h"
 #include "tools/findings/symptom.h"
 #include "tools/shrinking/reduce.h"

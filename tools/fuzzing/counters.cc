@@ -19,7 +19,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/tracing/json.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/comparing/figures.h"
 #include "tools/views/report_json.h"
 

@@ -7,10 +7,10 @@
 #include <utility>
 
 #include "protocols/core/fingerprint.h"
+#include "scenarios/format/printable.h"
 #include "scenarios/format/programs.h"
 #include "scenarios/format/seed_summary.h"
 #include "scenarios/format/stored_search.h"
-#include "scenarios/format/text.h"
 #include "scenarios/swarm/swarm.h"
 #include "sim/node_crash.h"
 #include "sim/programs/inside.h"

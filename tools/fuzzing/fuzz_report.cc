@@ -8,7 +8,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "sim/fault.h"
 #include "sim/programs/plan.h"
 #include "tools/binding/catalog.h"

@@ -4,7 +4,7 @@
 #include <array>
 #include <utility>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/fuzzing/changes_report.h"
 #include "tools/support/number_text.h"
 

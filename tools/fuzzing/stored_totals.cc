@@ -4,7 +4,7 @@
 #include <optional>
 #include <string>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace tools {
 namespace stored_totals {

@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "protocols/core/saved_text.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/histories/history_events.h"
 #include "tools/histories/history_lines.h"
 #include "tools/histories/history_log.h"

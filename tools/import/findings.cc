@@ -9,7 +9,7 @@
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/params.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace tools::importing {
 namespace {

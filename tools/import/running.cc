@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/import/addresses.h"
 
 namespace tools::importing {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace tools::importing {
 namespace {

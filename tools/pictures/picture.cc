@@ -6,7 +6,7 @@
 
 #include "invariants/consistency/check.h"
 #include "protocols/core/text.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/binding/registries.h"
 #include "tools/experiments/confirmation.h"
 #include "tools/experiments/names.h"

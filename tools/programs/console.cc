@@ -5,7 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
 #include "protocols/core/text.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace tools::programs {
 namespace {

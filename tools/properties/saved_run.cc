@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/commands/replay_command.h"
 #include "tools/support/exit_code.h"
 

@@ -1,6 +1,6 @@
 // The catalog's entry for whole programs: all that the commands do differently for them (tools/binding/seam.h).
 #include "tools/experiments/confirmation.h"
-#include "tools/explaining/story.h"
+#include "tools/explaining/program_story.h"
 #include "tools/programs/binding.h"
 #include "tools/programs/refusals.h"
 #include "tools/programs/tracers.h"
@@ -27,6 +27,8 @@ Protocol EntryOfPrograms() {
                 .refuse = programs::RefusedFields,
                 .why_different = WhyProgramsDiffer,
                 .tell = story::Tell,
+                .tell_trace = story::TellAskedTrace,
+                .tell_span = story::TellStoredSpan,
                 .shrink = ShrinkPrograms,
                 .ablate = AblatePrograms};
   return entry;

@@ -1,7 +1,7 @@
 #include "tools/views/assertion_report.h"
 
 #include "absl/strings/str_cat.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 
 namespace tools {
 namespace {

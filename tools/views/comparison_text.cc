@@ -9,7 +9,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/views/campaign_text.h"
 #include "tools/views/columns.h"
 #include "tools/views/comparison_report.h"

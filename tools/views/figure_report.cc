@@ -10,7 +10,7 @@
 
 #include "absl/numeric/int128.h"
 #include "absl/strings/str_cat.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/support/number_text.h"
 
 namespace tools {

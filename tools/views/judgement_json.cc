@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/histories/history_file.h"
 #include "tools/views/judgement_text.h"
 

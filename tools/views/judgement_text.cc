@@ -10,7 +10,7 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/explaining/explanation.h"
 #include "tools/histories/history_builder.h"
 #include "tools/views/columns.h"

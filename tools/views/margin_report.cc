@@ -7,7 +7,7 @@
 #include <string_view>
 
 #include "absl/strings/str_cat.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/views/figure_report.h"
 #include "tools/views/json_fields.h"
 #include "tools/views/report_text.h"

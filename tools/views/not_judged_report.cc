@@ -11,7 +11,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
 #include "invariants/invariant.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/experiments/remedies.h"
 #include "tools/support/number_text.h"
 

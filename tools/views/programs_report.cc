@@ -2,7 +2,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "sim/programs/report.h"
-#include "tools/programs/evidence.h"
 #include "tools/views/assertion_report.h"
 #include "tools/views/calls_report.h"
 #include "tools/views/report_text.h"
@@ -98,7 +97,7 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
       if (evidence.shown == 0) silent += " " + evidence.subject;
       continue;
     }
-    if (evidence.kind == Evidence::Kind::kOperatorsWork || evidence.subject == programs::kTestOperation) {
+    if (evidence.kind == Evidence::Kind::kOperatorsWork || evidence.subject == sim::programs::kTestOperation) {
       add(evidence.subject + ": " +
           (evidence.shown > 0            ? "passed"
            : evidence.times_of_error > 0 ? evidence.commonest_error
@@ -107,7 +106,7 @@ std::string EvidenceLines(const sim::programs::ProgramsReport& report) {
     }
     std::string line = evidence.subject + (evidence.kind == Evidence::Kind::kOperation ? ": " : " after healing: ") +
                        Grouped(evidence.shown) + " of " + Grouped(evidence.tried) +
-                       (evidence.subject.starts_with(programs::kQueryOperation) ? " answered" : " acknowledged");
+                       (evidence.subject.starts_with(sim::programs::kQueryOperation) ? " answered" : " acknowledged");
     if (evidence.times_of_error > 0)
       line += "; " + Grouped(evidence.times_of_error) + " got: " + evidence.commonest_error;
     add(line);

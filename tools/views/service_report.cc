@@ -10,7 +10,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "sim/programs/plan.h"
 #include "sim/service_levels.h"
 #include "tools/comparing/figures.h"

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tools/support/number_text.h"
 
 namespace tools {

@@ -3,7 +3,7 @@
 
 #include "gtest/gtest.h"
 #include "scenarios/format/placeholders.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "tests/harness/workspace.h"
 
 namespace safe_output_test {

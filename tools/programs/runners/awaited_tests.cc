@@ -6,7 +6,6 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
-#include "tools/programs/runners/failed_tests.h"
 
 namespace tools::programs {
 namespace awaited_tests {
@@ -41,6 +40,11 @@ bool AreRenamed(const std::set<std::string>& before, const std::set<std::string>
 
 }  // namespace
 }  // namespace awaited_tests
+
+bool IsFixture(const std::string& name) {
+  return (name.starts_with("setUp") || name.starts_with("tearDown")) && name.ends_with(')') &&
+         absl::StrContains(name, '(');
+}
 
 AwaitedTests::AwaitedTests(const std::vector<std::string>& tests) {
   for (const std::string& test : tests) similar_.try_emplace(test);

@@ -14,6 +14,9 @@
 
 namespace tools::programs {
 
+// unittest names a fixture, such as "setUpClass (shop.Shop)", only if it fails.
+bool IsFixture(const std::string& name);
+
 class AwaitedTests {
  public:
   explicit AwaitedTests(const std::vector<std::string>& tests);

@@ -108,11 +108,6 @@ std::string IdOfPytest(const std::string& text) {
   return text.substr(0, depth > 0 && bracket != std::string::npos ? bracket + 1 : end);
 }
 
-bool IsFixture(const std::string& name) {
-  return (name.starts_with("setUp") || name.starts_with("tearDown")) && name.ends_with(')') &&
-         absl::StrContains(name, '(');
-}
-
 void FailedTests::Read(std::string_view printed) {
   const std::string plain = WithoutColours(printed), line = AsFailure(plain);
   const bool is_total = line.starts_with("Tests run:");  // Maven gives it the form of a failure

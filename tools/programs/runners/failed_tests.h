@@ -22,8 +22,6 @@ namespace tools::programs {
 std::string WithoutColours(std::string_view printed);
 // The beginning of "shop.py::test_pay[prices[0] - 1] PASSED", up to its verdict. Empty: the text has another form.
 std::string IdOfPytest(const std::string& text);
-// unittest names a fixture, such as "setUpClass (shop.Shop)", only if it fails.
-bool IsFixture(const std::string& name);
 
 class FailedTests {
  public:

@@ -8,7 +8,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
-#include "scenarios/format/text.h"
+#include "scenarios/format/printable.h"
 #include "sim/pattern.h"
 #include "tools/programs/console.h"
 

@@ -62,21 +62,4 @@ bool Circumstances::IsExempt(std::uint32_t node) const {
   return plan.programs->services && std::ranges::any_of(plan.programs->services->exempt, is_it);
 }
 
-std::vector<std::string> NamesOfNodes(const sim::Plan& plan) {
-  std::vector<std::string> names;
-  if (sim::programs::HasObjectStore(plan)) {
-    names.resize(plan.nodes);
-    names.emplace_back(sim::programs::kObjectStoreName);
-  }
-  if (!sim::programs::HasServices(plan)) return names;
-  for (const sim::programs::GroupPlan& group : plan.programs->groups) {
-    for (std::uint32_t i = 0; i < group.nodes; ++i)
-      names.push_back(group.nodes == 1 ? group.name : absl::StrCat(group.name, "/", i));
-  }
-  names.emplace_back("backend");
-  for (std::size_t client = 0; names.size() < plan.programs->machines.size(); ++client)
-    names.push_back(absl::StrCat("c", client));
-  return names;
-}
-
 }  // namespace tools::programs::services

@@ -32,8 +32,4 @@ struct Circumstances {
   [[nodiscard]] bool IsExempt(std::uint32_t node) const;
 };
 
-// "shop", or "shop/1" if the program has several nodes; then "backend", "c0", "c1", …
-// Without services, only the object store has a name.
-std::vector<std::string> NamesOfNodes(const sim::Plan& plan);
-
 }  // namespace tools::programs::services

@@ -1,4 +1,4 @@
-#include "tools/explaining/wire_story.h"
+#include "tools/explaining/program_story.h"
 
 #include <algorithm>
 #include <chrono>
@@ -12,6 +12,7 @@
 #include "protocols/core/facts/service_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "sim/programs/report.h"
+#include "sim/programs/wire_log.h"
 #include "tools/experiments/names.h"
 #include "tools/explaining/ranking.h"
 #include "tools/programs/log_lines.h"
@@ -303,6 +304,8 @@ bool ListensTo(const std::string& name, invariants::FactTag fact) {
 
 }  // namespace
 
+namespace {
+
 std::optional<TraceSubject> SubjectOfViolation(const sim::Report& report) {
   const auto& traces = report.programs->traces;
   if (!traces || !report.violation) return std::nullopt;
@@ -335,6 +338,24 @@ Story TellTrace(const sim::Report& report, const TraceSubject& subject) {
   const WireTeller teller(report, subject);
   return TellAround(report, {.lines = teller.Lines(), .subject = teller.Subject(), .trace = teller.Rows()},
                     subject.node);
+}
+
+}  // namespace
+
+Story Tell(const sim::Report& report, const consistency::History& history,
+           const std::optional<consistency::Counterexample>& seen) {
+  if (const auto subject = SubjectOfViolation(report)) return TellTrace(report, *subject);
+  Story story = ReadLines(report, {});
+  story.is_whole = true;
+  Conclude(story, report.violation ? report.violation->event : report.events, report, history, seen);
+  TraceLosses(story);
+  Rank(story);
+  return story;
+}
+
+std::optional<Story> TellAskedTrace(const sim::Report& report, const Question& question) {
+  const auto subject = SubjectOfQuestion(report, question);
+  return subject ? std::optional(TellTrace(report, *subject)) : std::nullopt;
 }
 
 // The programs' own words come from the node whose answer lacked the span.
