@@ -121,7 +121,7 @@ function(faultline_proto target)
   target_link_libraries(${target} PUBLIC protobuf::libprotobuf)
 endfunction()
 faultline_proto(faultline_otlp_proto protocols/tracing/otlp.proto)
-faultline_proto(faultline_scenario_proto scenarios/scenario.proto scenarios/roots/roots.proto)
+faultline_proto(faultline_scenario_proto scenarios/scenario.proto scenarios/format/programs/roots/roots.proto)
 faultline_proto(faultline_fuzz_proto tools/fuzzing/fuzz.proto)
 
 add_library(faultline_options INTERFACE)
@@ -139,7 +139,7 @@ if(PROJECT_IS_TOP_LEVEL)
   endif()
 endif()
 
-file(GLOB CORE CONFIGURE_DEPENDS protocols/core/*.cc)
+file(GLOB_RECURSE CORE CONFIGURE_DEPENDS protocols/core/*.cc)
 if(NOT LINUX)
   list(FILTER CORE EXCLUDE REGEX "/hooks\\.cc$")  # they need the linker's option --wrap
 endif()
@@ -156,8 +156,8 @@ target_link_libraries(faultline_protocols PUBLIC faultline_core faultline_otlp_p
 
 file(GLOB_RECURSE SIM CONFIGURE_DEPENDS sim/*.cc)
 list(FILTER SIM EXCLUDE REGEX "/sim/programs/")
-include(sim/fault_table.cmake)
-file(GLOB FAULTS CONFIGURE_DEPENDS sim/faults/*.cc)
+include(sim/faults/fault_table.cmake)
+file(GLOB FAULTS CONFIGURE_DEPENDS sim/faults/kinds/*.cc)
 faultline_fault_table(${PROJECT_BINARY_DIR}/fault_table.cc ${FAULTS})
 add_library(faultline_sim STATIC ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
 target_link_libraries(faultline_sim PUBLIC faultline_core)
@@ -193,13 +193,13 @@ target_link_libraries(faultline_scenarios PUBLIC faultline_tracer faultline_sim 
 include(tools/cmake/libraries.cmake)
 
 # The command line is built from libraries, so that tests can link it too: the protocol bindings, and the rest.
-file(GLOB TOOLS CONFIGURE_DEPENDS tools/*.cc tools/*/*.cc tools/programs/*/*.cc tools/shrinking/*/*.cc)
-list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/main.cc)
-list(FILTER TOOLS EXCLUDE REGEX "/tools/(runtime|node)/[^/]*$")
+file(GLOB_RECURSE TOOLS CONFIGURE_DEPENDS tools/*.cc)
+list(REMOVE_ITEM TOOLS ${PROJECT_SOURCE_DIR}/tools/commands/main.cc)
+list(FILTER TOOLS EXCLUDE REGEX "/tools/(runtime|runtime/node|binding/plain)/[^/]*$")
 include(tools/cmake/bindings.cmake)
 add_library(faultline_bindings OBJECT ${BINDINGS})
-file(GLOB PAGE CONFIGURE_DEPENDS tools/pictures/page/*)
-faultline_embed(${PROJECT_BINARY_DIR}/tools/page_files.cc tools PageFiles ${PROJECT_SOURCE_DIR}/tools/pictures/page ${PAGE})
+file(GLOB PAGE CONFIGURE_DEPENDS tools/reports/pictures/page/*)
+faultline_embed(${PROJECT_BINARY_DIR}/tools/page_files.cc tools PageFiles ${PROJECT_SOURCE_DIR}/tools/reports/pictures/page ${PAGE})
 add_library(faultline_tools OBJECT ${TOOLS} ${PROJECT_BINARY_DIR}/tools/page_files.cc)
 # Build information for `faultline doctor`. The commit is looked up at each build.
 string(TOUPPER "${CMAKE_BUILD_TYPE}" BUILD_TYPE)
@@ -213,7 +213,7 @@ add_custom_target(faultline_commit BYPRODUCTS ${PROJECT_BINARY_DIR}/tools/commit
     -D HEADER=${PROJECT_BINARY_DIR}/tools/commit.h -P ${CMAKE_CURRENT_SOURCE_DIR}/tools/cmake/commit.cmake)
 target_sources(faultline_tools PRIVATE ${PROJECT_BINARY_DIR}/tools/build_info.cc)
 add_dependencies(faultline_tools faultline_commit)
-add_library(faultline_main OBJECT tools/main.cc)
+add_library(faultline_main OBJECT tools/commands/main.cc)
 foreach(part faultline_tools faultline_bindings faultline_main)
   target_link_libraries(${part} PUBLIC faultline_scenarios faultline_protocols faultline_invariants faultline_fuzz_proto
     CLI11::CLI11 Threads::Threads)

@@ -41,7 +41,7 @@ bool IsAnnounced(FactTag tag, const Announcer& announcer) {
 }
 
 // Why nodes of this type do not announce the fact, in terms that the scenario's author knows. The reasons that follow
-// from a run's settings are in tools/applicability/exclusions.h.
+// from a run's settings are in tools/binding/applicability/exclusions.h.
 std::string WhySilent(FactTag tag, std::string_view name) {
   if (IsOf<facts::LinearizabilityPromised, facts::SequentialConsistencyPromised, facts::SessionGuaranteesPromised>(tag))
     return "the protocol, as it is configured, does not promise it";

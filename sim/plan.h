@@ -19,10 +19,10 @@
 #include "protocols/core/params.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
+#include "sim/faults/trigger.h"
 #include "sim/liveness/assumptions.h"
 #include "sim/model/distribution.h"
 #include "sim/quirks.h"
-#include "sim/trigger.h"
 
 namespace sim {
 
@@ -395,7 +395,8 @@ struct Plan {
   bool needs_effect = true;
   std::vector<KnownGap> known_gaps;
   std::vector<Caveat> caveats{};
-  std::vector<Exclusion> exclusions{};   // the facts that its settings turn off; see tools/applicability/exclusions.h
+  std::vector<Exclusion>
+      exclusions{};  // the facts that its settings turn off; see tools/binding/applicability/exclusions.h
   std::vector<Exclusion> provisional{};  // those that the run turns off if it shows their assumption to be broken
 
   // --- limits on the service, from the scenario's `expect`; unset or 0: none ---

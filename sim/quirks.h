@@ -30,7 +30,8 @@ struct Quirks {
   bool accepts_any_delay_until = edition < 4;  // also a stage that a backend's answers cannot show
 
   // --- a seed file has a field for each of these ---
-  bool overwrites_promises = false;   // clients leave no acknowledged write untouched; see tools/workloads/promises.h
+  bool overwrites_promises =
+      false;  // clients leave no acknowledged write untouched; see tools/binding/workloads/promises.h
   bool ignores_progress = false;      // the run settles only for the time that its settings need
   bool loses_given_up_spans = false;  // although they may yet arrive; see facts::LossesAllowed
 

@@ -15,12 +15,12 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/params.h"
 #include "protocols/core/types.h"
-#include "sim/assertion_counts.h"
-#include "sim/counts.h"
-#include "sim/demand.h"
 #include "sim/liveness/not_judged.h"
 #include "sim/plan.h"
-#include "sim/usage.h"
+#include "sim/results/assertion_counts.h"
+#include "sim/results/counts.h"
+#include "sim/results/demand.h"
+#include "sim/results/usage.h"
 
 namespace sim {
 

@@ -6,11 +6,11 @@
 #include <string>
 
 #include "protocols/core/quorum.h"
-#include "sim/fault_notes.h"
-#include "sim/node_crash.h"
+#include "sim/engine/node_crash.h"
+#include "sim/faults/fault_notes.h"
 #include "sim/observers/breakpoint.h"
 #include "sim/observers/timeline_recorder.h"
-#include "sim/service_levels.h"
+#include "sim/results/service_levels.h"
 
 namespace sim::internal {
 

@@ -30,13 +30,13 @@
 #include "protocols/core/likely.h"
 #include "protocols/core/state_name.h"
 #include "protocols/core/text.h"
+#include "sim/engine/world.h"
 #include "sim/observers/node_outputs.h"
 #include "sim/observers/span_search.h"
 #include "sim/observers/trail.h"
 #include "sim/plan.h"
 #include "sim/report.h"
 #include "sim/run_options.h"
-#include "sim/world.h"
 
 namespace sim {
 

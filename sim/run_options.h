@@ -50,9 +50,9 @@ struct RunOptions {
 
   // --- the checks ---
   bool has_invariants = true;  // false, only with collectors: the report has counts, but no verdict
-  bool has_witness = true;     // of collectors (tools/witness/); false: the invariants that need it do not apply
-  bool confirms = true;        // for programs: repeat a run that violates an invariant
-  bool seeks_causes = true;    // control runs test which settings a failure depends on (tools/experiments/hints.h)
+  bool has_witness = true;   // of collectors (tools/binding/witness/); false: the invariants that need it do not apply
+  bool confirms = true;      // for programs: repeat a run that violates an invariant
+  bool seeks_causes = true;  // control runs test which settings a failure depends on (tools/running/hints.h)
 
   // --- optional parts of the report ---
   bool record = false;  // fill Report::recording

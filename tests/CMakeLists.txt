@@ -51,8 +51,8 @@ function(faultline_group_tests target)
   foreach(source ${ARGN})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder FILENAME group)
-    if(folder MATCHES "/tests/tools/[a-z_]+$")  # these folders are too small for groups of their own
-      set(group tools)
+    if(folder MATCHES "/tests/(sim|tools)(/[a-z_/]+)?$")  # these folders are too small for groups of their own
+      set(group ${CMAKE_MATCH_1})
     endif()
     if(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
       set(group storms)
@@ -85,7 +85,7 @@ include(suites/suites.cmake)
 add_dependencies(quick_tests lint_planted lint_innocent lint_colliding)
 
 # Most tests include these. An edit of one of them rebuilds every test.
-set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/run.h tools/experiments/experiment.h)
+set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/run.h tools/running/experiment.h)
 
 function(faultline_test_program target suite label)
   add_executable(${target} ${ARGN} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>

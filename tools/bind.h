@@ -34,10 +34,10 @@
 #include "tools/binding/bound.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/parameters.h"
-#include "tools/histories/history_recorder.h"
+#include "tools/binding/tallies/span_tally.h"
+#include "tools/binding/witness/witness.h"
+#include "tools/inputs/histories/history_recorder.h"
 #include "tools/support/optimisation.h"
-#include "tools/tallies/span_tally.h"
-#include "tools/witness/witness.h"
 
 namespace tools {
 

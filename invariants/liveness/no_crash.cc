@@ -1,5 +1,5 @@
 // No crash: a program or library neither crashes nor misuses its interface, under any machine or network fault.
-// The crashes of a protocol's own handlers need no fact: sim/node_crash.h reports them.
+// The crashes of a protocol's own handlers need no fact: sim/engine/node_crash.h reports them.
 #include "invariants/invariant.h"
 #include "protocols/core/facts/foreign_facts.h"
 #include "protocols/core/text.h"

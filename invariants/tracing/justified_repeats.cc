@@ -2,8 +2,8 @@
 //
 // Stores drop duplicates, so needless repeats leave every result correct. exactly-once does not apply to exports, which
 // have no sessions, and retry-discipline believes the collector's own list of attempts. Here a tier answers for its
-// exports on the wire (tools/witness/tier_repeats.h), and the cluster for each export that reached it. An application's
-// retries are bounded by configured-waits and configured-limits.
+// exports on the wire (tools/binding/witness/tier_repeats.h), and the cluster for each export that reached it. An
+// application's retries are bounded by configured-waits and configured-limits.
 #include <cstdint>
 #include <variant>
 

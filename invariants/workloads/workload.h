@@ -2,7 +2,7 @@
 //
 // A workload is one file of this folder. It has a Generator of the calls and the final reads, a checker of the history,
 // and edits for the shrinker. Client programs, Maelstrom nodes and nodes written as structs all use it, through
-// tools/workloads/workload_driver.h.
+// tools/binding/workloads/workload_driver.h.
 #pragma once
 
 #include <cstdint>

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "protocols/core/nearest.h"
+#include "protocols/core/support/nearest.h"
 
 namespace core::parameters {
 namespace {

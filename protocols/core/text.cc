@@ -3,7 +3,7 @@
 #include <charconv>
 #include <utility>
 
-#include "protocols/core/utf8.h"
+#include "protocols/core/support/utf8.h"
 
 namespace core {
 namespace {

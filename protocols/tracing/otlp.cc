@@ -6,8 +6,8 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
-#include "protocols/tracing/base64.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/base64.h"
+#include "protocols/core/support/json.h"
 #include "protocols/tracing/span_content.h"
 #include "protocols/tracing/trace_reader.h"
 

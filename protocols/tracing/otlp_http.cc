@@ -4,7 +4,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/str_cat.h"
-#include "protocols/core/saved_text.h"
+#include "protocols/core/support/saved_text.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span_content.h"
 #include "protocols/tracing/trace_reader.h"

@@ -2,7 +2,7 @@
 
 #include "google/protobuf/unknown_field_set.h"
 #include "protocols/core/check.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 
 namespace tracing::inline shipped {
 

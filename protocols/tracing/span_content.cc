@@ -9,7 +9,7 @@
 #include "google/protobuf/descriptor.h"
 #include "google/protobuf/io/coded_stream.h"
 #include "google/protobuf/wire_format_lite.h"
-#include "protocols/core/utf8.h"
+#include "protocols/core/support/utf8.h"
 
 namespace tracing::inline shipped {
 namespace {

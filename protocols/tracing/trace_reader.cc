@@ -8,8 +8,8 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/time/time.h"
-#include "protocols/core/hex.h"
-#include "protocols/tracing/base64.h"
+#include "protocols/core/support/base64.h"
+#include "protocols/core/support/hex.h"
 
 namespace tracing::inline shipped {
 namespace {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 #include "protocols/tracing/otlp.pb.h"
 #include "protocols/tracing/span.h"
 

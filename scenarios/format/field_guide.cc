@@ -11,13 +11,13 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_split.h"
-#include "protocols/core/nearest.h"
 #include "protocols/core/params.h"
+#include "protocols/core/support/nearest.h"
 #include "scenarios/embedded.h"
 #include "scenarios/format/meaning.h"
 #include "scenarios/format/text.h"
 #include "scenarios/scenario.pb.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace scenarios::schema {
 std::span<const EmbeddedFile> Files();  // generated

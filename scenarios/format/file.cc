@@ -10,7 +10,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "protocols/core/saved_text.h"
+#include "protocols/core/support/saved_text.h"
 
 namespace scenarios {
 namespace {

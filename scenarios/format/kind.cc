@@ -4,13 +4,13 @@
 #include <initializer_list>
 
 #include "absl/strings/str_cat.h"
-#include "protocols/core/packed.h"
-#include "protocols/core/saved_text.h"
+#include "protocols/core/support/packed.h"
+#include "protocols/core/support/saved_text.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/printable.h"
+#include "scenarios/format/programs/roots/pack.h"
 #include "scenarios/format/tokens.h"
 #include "scenarios/program_name.h"
-#include "scenarios/roots/pack.h"
 #include "scenarios/scenario.pb.h"
 
 namespace scenarios {

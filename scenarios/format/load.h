@@ -79,7 +79,7 @@ struct TracesPlan {
   std::shared_ptr<const collector::tiers::Topology> topology{};  // null: no tiers
 };
 
-struct Pack;  // scenarios/roots/pack.h
+struct Pack;  // scenarios/format/programs/roots/pack.h
 
 // Where a scenario's text came from.
 struct Origin {

@@ -8,7 +8,7 @@
 #include <utility>
 
 #include "absl/strings/ascii.h"
-#include "protocols/core/nearest.h"
+#include "protocols/core/support/nearest.h"
 
 namespace scenarios {
 namespace meaning {

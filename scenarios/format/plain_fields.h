@@ -16,7 +16,7 @@
 #include "scenarios/field_lists.h"
 #include "scenarios/format/field_reader.h"
 #include "scenarios/format/latency.h"
-#include "sim/trigger.h"
+#include "sim/faults/trigger.h"
 
 namespace scenarios {
 namespace internal {

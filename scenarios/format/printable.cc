@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/core/utf8.h"
+#include "protocols/core/support/utf8.h"
 
 namespace scenarios {
 namespace {

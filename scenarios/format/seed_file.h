@@ -93,7 +93,7 @@ absl::Status SaveSeedFile(const std::string& path, const SeedFile& file);
 
 // The path may also be that of a pack.
 absl::StatusOr<LoadedSeed> LoadSeedFile(const std::string& path);
-// See scenarios/roots/replacement.h.
+// See scenarios/format/programs/roots/replacement.h.
 absl::StatusOr<LoadedSeed> LoadPack(const std::string& path, const std::vector<std::string>& replacements);
 // The seed file with these assignments (set.h) applied to its scenario. Its recorded result stays.
 absl::StatusOr<LoadedSeed> LoadChangedSeedFile(const std::string& path, const std::vector<std::string>& sets);

@@ -7,7 +7,7 @@
 #include "protocols/core/params.h"
 #include "protocols/core/text.h"
 #include "scenarios/format/printable.h"
-#include "scenarios/format/stall_list.h"
+#include "scenarios/format/programs/stall_list.h"
 
 namespace scenarios {
 namespace {

@@ -8,8 +8,8 @@
 #include "google/protobuf/descriptor.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/field_guide.h"
-#include "scenarios/format/placeholders.h"
-#include "scenarios/format/programs.h"
+#include "scenarios/format/programs/placeholders.h"
+#include "scenarios/format/programs/programs.h"
 #include "scenarios/scenario.pb.h"
 
 namespace scenarios {

@@ -6,7 +6,7 @@
 
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/params.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 
 namespace scenarios {
 namespace stored_search {

@@ -17,7 +17,7 @@
 #include "protocols/core/check.h"
 #include "protocols/core/params.h"
 #include "scenarios/format/field_guide.h"
-#include "scenarios/format/placeholders.h"
+#include "scenarios/format/programs/placeholders.h"
 #include "scenarios/format/tokens.h"
 
 namespace scenarios {

@@ -19,7 +19,7 @@
 #include "scenarios/swarm/swarm_rare_settings.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "scenarios/swarm/swarm_tiers.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace scenarios {
 namespace {

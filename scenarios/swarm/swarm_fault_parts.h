@@ -11,7 +11,7 @@
 
 #include "scenarios/swarm/swarm_faults.h"
 #include "scenarios/swarm/swarm_stream.h"
-#include "sim/targets.h"
+#include "sim/faults/targets.h"
 
 namespace scenarios {
 

@@ -14,7 +14,7 @@
 #include "scenarios/swarm/swarm_fault_parts.h"
 #include "scenarios/swarm/swarm_sequences.h"
 #include "scenarios/swarm/swarm_stream.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace scenarios {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "scenarios/swarm/swarm_tier_faults.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace scenarios {
 namespace swarm_open_tiers {

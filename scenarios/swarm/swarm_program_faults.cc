@@ -9,9 +9,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "scenarios/format/program_facts.h"
-#include "scenarios/format/program_set_up.h"
-#include "scenarios/format/programs.h"
+#include "scenarios/format/programs/program_facts.h"
+#include "scenarios/format/programs/program_set_up.h"
+#include "scenarios/format/programs/programs.h"
 #include "scenarios/swarm/swarm_fault_parts.h"
 #include "scenarios/swarm/swarm_stream.h"
 #include "sim/programs/facts.h"
@@ -455,7 +455,7 @@ void DrawEarlyAbsences(core::Chooser& chooser, core::Duration storm, Scenario& s
     crash->set_at(core::FormatDuration(draw.Length(storm / 2, storm * 9 / 10)));
 }
 
-// The engine leaves a node that is down outside the core (sim/settle.h).
+// The engine leaves a node that is down outside the core (sim/liveness/settle.h).
 void DrawLastingCrash(core::Chooser& chooser, core::Duration storm, Scenario& scenario) {
   if (MembersOf(scenario.cluster()) < 3 || !AllowsFixedTimes(scenario) || !scenario.workload().maelstrom().empty())
     return;

@@ -21,7 +21,7 @@ void DrawProgramFaults(core::Chooser& chooser, core::Duration storm, Scenario& s
 // Instead: rounds, each of which deposes the leader in the same way.
 void DrawFailovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
-// Instead: a chain of handovers (sim/handovers.h).
+// Instead: a chain of handovers (sim/faults/handovers.h).
 void DrawHandovers(core::Chooser& chooser, core::Duration storm, Scenario& scenario);
 
 // Instead: one short fault that deposes the leader again and again.

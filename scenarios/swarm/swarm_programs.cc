@@ -7,11 +7,11 @@
 #include <utility>
 #include <vector>
 
-#include "scenarios/format/program_facts.h"
-#include "scenarios/format/program_set_up.h"
-#include "scenarios/format/program_storage.h"
-#include "scenarios/format/program_traces.h"
-#include "scenarios/format/programs.h"
+#include "scenarios/format/programs/program_facts.h"
+#include "scenarios/format/programs/program_set_up.h"
+#include "scenarios/format/programs/program_storage.h"
+#include "scenarios/format/programs/program_traces.h"
+#include "scenarios/format/programs/programs.h"
 #include "scenarios/swarm/swarm_fault_parts.h"
 #include "scenarios/swarm/swarm_program_faults.h"
 #include "scenarios/swarm/swarm_stream.h"

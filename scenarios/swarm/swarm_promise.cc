@@ -6,7 +6,7 @@
 
 #include "protocols/core/params.h"
 #include "scenarios/swarm/swarm_fault_parts.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace scenarios {
 namespace swarm_promise {

@@ -8,7 +8,7 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace scenarios {
 namespace swarm_tier_faults {

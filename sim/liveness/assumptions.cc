@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "protocols/core/params.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/liveness/health.h"
 #include "sim/liveness/time_bounds.h"
 #include "sim/plan.h"

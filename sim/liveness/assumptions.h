@@ -1,7 +1,7 @@
 // Assumptions: each condition on a plan's settings under which a guarantee holds, stated once and with a name.
 //
-// A guarantee lists its assumptions (tools/applicability/guarantees.h). The selection of invariants, the report and the
-// manual all read that list, so a run that breaks one can say which. For example, a loss of 1 % breaks
+// A guarantee lists its assumptions (tools/binding/applicability/guarantees.h). The selection of invariants, the report
+// and the manual all read that list, so a run that breaks one can say which. For example, a loss of 1 % breaks
 // kLosslessMembers, and the report then says that stable-leader needs links without loss.
 //
 // Whether a bandwidth is far above the load shows only in the run. So a plan meets kShortQueues provisionally, and the
@@ -17,7 +17,7 @@
 //   kAnswerBeforeTimeout      AnswerWithin with that timeout            each timeout counts, and not only their share
 //
 // Three more decide no guarantee. BrokenForSpread needs the longest answer in time, but ignores a timer's
-// slack. ShortTimeout (tools/experiments/timeouts.h) gives a hint on the same grounds, without syncs that nobody
+// slack. ShortTimeout (tools/running/timeouts.h) gives a hint on the same grounds, without syncs that nobody
 // awaits. CaveatsOfClients excuses a stall only if even the usual request times out.
 #pragma once
 

@@ -4,10 +4,10 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/liveness/assumptions.h"
 #include "sim/liveness/time_bounds.h"
-#include "sim/timeliness.h"
+#include "sim/liveness/timeliness.h"
 
 namespace sim {
 

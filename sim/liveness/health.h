@@ -17,7 +17,7 @@
 
 #include "protocols/core/list.h"
 #include "protocols/core/types.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/liveness/disturbances.h"
 #include "sim/model/physics.h"
 #include "sim/plan.h"

@@ -10,7 +10,7 @@
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/types.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/model/physics.h"
 #include "sim/plan.h"
 

@@ -8,8 +8,8 @@
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/probes.h"
-#include "sim/assertion_counts.h"
 #include "sim/model/distribution.h"
+#include "sim/results/assertion_counts.h"
 
 namespace sim {
 

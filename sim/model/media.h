@@ -6,7 +6,7 @@
 
 #include <cstddef>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace sim {
 

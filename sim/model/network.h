@@ -50,7 +50,7 @@ class LinkDraws {
 // The ends of a link: two members of the cluster, a client and a member, or an application and a member.
 enum class LinkClass : std::uint8_t { kPeer, kClient, kExport };
 
-// The effect of a proxy on the trace context of a call (sim/faults/header_damage.cc).
+// The effect of a proxy on the trace context of a call (sim/faults/kinds/header_damage.cc).
 enum class HeaderDamage : std::uint8_t { kNone, kStrip, kTruncate, kParent, kTracestate };
 void DamageHeaders(HeaderDamage damage, std::string& traceparent, std::string& tracestate);
 

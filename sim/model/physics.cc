@@ -7,7 +7,7 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/quorum.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/liveness/service_rule.h"
 
 namespace sim {

@@ -16,13 +16,13 @@
 #include "protocols/core/order.h"
 #include "protocols/core/pool.h"
 #include "protocols/core/types.h"
+#include "sim/faults/own_states.h"
+#include "sim/faults/roles.h"
 #include "sim/model/clock.h"
 #include "sim/model/disk.h"
 #include "sim/model/fault_points.h"
 #include "sim/model/network.h"
-#include "sim/own_states.h"
 #include "sim/plan.h"
-#include "sim/roles.h"
 
 namespace sim {
 
@@ -87,8 +87,8 @@ struct MachineOrder {
   core::Duration lasts{};
 };
 
-// The faults of a whole machine (sim/machine_node.h). It clears `outage`, `wiped` and `orders` when it has acted on
-// them.
+// The faults of a whole machine (sim/engine/machine_node.h). It clears `outage`, `wiped` and `orders` when it has acted
+// on them.
 struct MachineFaults {
   bool powered = true;
   std::optional<Keeps> outage{};

@@ -13,7 +13,7 @@
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 #include "protocols/core/wire.h"
-#include "sim/timers.h"
+#include "sim/engine/timers.h"
 
 namespace sim::internal {
 

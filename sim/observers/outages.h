@@ -10,7 +10,7 @@
 #include <utility>
 
 #include "protocols/core/types.h"
-#include "sim/service_levels.h"
+#include "sim/results/service_levels.h"
 
 namespace sim {
 

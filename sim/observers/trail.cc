@@ -1,6 +1,6 @@
 #include "sim/observers/trail.h"
 
-#include "sim/engine.h"
+#include "sim/engine/engine.h"
 
 namespace sim {
 namespace internal {

@@ -9,10 +9,10 @@
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/types.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/model/physics.h"
-#include "sim/service_levels.h"
-#include "sim/waits.h"
+#include "sim/results/service_levels.h"
+#include "sim/results/waits.h"
 
 namespace sim {
 

@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "protocols/core/types.h"
-#include "sim/captures.h"
+#include "sim/faults/captures.h"
 
 namespace sim::programs {
 

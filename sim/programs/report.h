@@ -10,11 +10,11 @@
 #include <string_view>
 #include <vector>
 
-#include "sim/assertion_counts.h"
 #include "sim/programs/inputs.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/stall.h"
 #include "sim/report.h"
+#include "sim/results/assertion_counts.h"
 
 namespace sim::programs {
 

@@ -15,8 +15,8 @@
 #include "protocols/consensus/multi_paxos.h"
 #include "protocols/consensus/raft.h"
 #include "protocols/consensus/zab.h"
+#include "sim/engine/world.h"
 #include "sim/run.h"
-#include "sim/world.h"
 #include "tests/benchmarks/support/allocations.h"
 
 namespace {

@@ -25,8 +25,8 @@
 #include "protocols/core/facts.h"
 #include "protocols/dissemination/causal_broadcast.h"
 #include "protocols/dissemination/gossip.h"
+#include "sim/engine/world.h"
 #include "sim/run.h"
-#include "sim/world.h"
 #include "tests/harness/in_child.h"
 
 namespace {

@@ -11,7 +11,7 @@
 
 #include "invariants/invariant.h"
 #include "protocols/consensus/raft.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/run.h"
 #include "tests/benchmarks/support/allocations.h"
 

@@ -14,8 +14,8 @@
 #include <vector>
 
 #include "protocols/core/fingerprint.h"
-#include "sim/event_queue.h"
-#include "sim/queues/radix.h"
+#include "sim/engine/event_queue.h"
+#include "sim/engine/queues/radix.h"
 
 namespace sim {
 namespace {

@@ -13,12 +13,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
-#include "protocols/tracing/files/trace_content.h"
-#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/otlp.h"
 #include "tests/benchmarks/support/peak.h"
 #include "tests/consistency/long_history.h"
-#include "tools/histories/history_file.h"
+#include "tools/inputs/histories/history_file.h"
+#include "tools/inputs/traces/trace_content.h"
+#include "tools/inputs/traces/trace_files.h"
 
 namespace {
 

@@ -1,4 +1,4 @@
-#include "protocols/core/hex.h"
+#include "protocols/core/support/hex.h"
 
 #include <gtest/gtest.h>
 

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "protocols/core/nearest.h"
+#include "protocols/core/support/nearest.h"
 #include "rapidcheck/gtest.h"
 
 namespace core::params_test {

@@ -1,4 +1,4 @@
-#include "protocols/core/saved_text.h"
+#include "protocols/core/support/saved_text.h"
 
 #include <string>
 #include <string_view>

@@ -8,7 +8,7 @@ BEGIN {
   source_file = "(\\.(h|cc|proto|js|py|sh|awk|cmake|in|txt|txtpb|patch|yml)|(^|/)[^./]+)$"
   # These comments name a page that is not part of this project.
   allowed["tools/fuzzing/corpus.h", "README.md"]
-  allowed["protocols/tracing/files/trace_content.h", "exporter/fileexporter/README.md"]
+  allowed["tools/inputs/traces/trace_content.h", "exporter/fileexporter/README.md"]
 }
 
 $1 == "f" || $1 == "d" { exists[substr($0, 3)] }

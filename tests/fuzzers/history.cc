@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "tests/fuzzers/round_trip.h"
-#include "tools/histories/history_file.h"
+#include "tools/inputs/histories/history_file.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   fuzzers::RoundTrip(

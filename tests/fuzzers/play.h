@@ -7,7 +7,7 @@
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace fuzzers {
 

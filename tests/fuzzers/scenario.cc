@@ -5,7 +5,7 @@
 
 #include "scenarios/format/load.h"
 #include "tests/fuzzers/play.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view text(reinterpret_cast<const char*>(data), size);

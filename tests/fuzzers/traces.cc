@@ -3,8 +3,8 @@
 #include <cstdint>
 #include <string_view>
 
-#include "protocols/tracing/files/trace_files.h"
-#include "protocols/tracing/files/trace_text.h"
+#include "tools/inputs/traces/trace_files.h"
+#include "tools/inputs/traces/trace_text.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   const std::string_view content(reinterpret_cast<const char*>(data), size);

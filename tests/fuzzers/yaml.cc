@@ -8,7 +8,7 @@
 #include <string>
 
 #include "scenarios/format/load.h"
-#include "tools/import/import.h"
+#include "tools/inputs/collector_config/import.h"
 
 extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   static const std::string file = "fuzzed-" + std::to_string(::getpid()) + ".yaml";

@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_replace.h"
-#include "protocols/core/utf8.h"
+#include "protocols/core/support/utf8.h"
 #include "scenarios/format/file.h"
 #include "tests/paths.h"
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "absl/strings/str_format.h"
-#include "scenarios/roots/tar.h"
+#include "scenarios/format/programs/roots/tar.h"
 #include "tests/harness/workspace.h"
 
 namespace harness {

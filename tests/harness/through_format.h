@@ -12,8 +12,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "tools/binding/observer.h"
-#include "tools/experiments/experiment.h"
 #include "tools/programs/facts/fact_rules.h"
+#include "tools/running/experiment.h"
 
 namespace harness {
 

@@ -28,7 +28,7 @@ fresh_tree() {
   rm -rf "$tree"
   for folder in protocols/core protocols/raft protocols/tracing protocols/consensus protocols/machines protocols/collector \
     protocols/clocks protocols/convergence protocols/dissemination protocols/coordination sim/faults invariants scenarios \
-    tools/experiments tools/views tools/other tests; do
+    tools/running tools/reports/text tools/commands tools/fuzzing tools/properties tools/other tests; do
     mkdir -p "$tree/$folder"
   done
   echo '#include <CLI/CLI.hpp>' >"$tree/tools/commands.cc"
@@ -56,38 +56,42 @@ accepts() {
 text() {
   tree=$1
 
-  rejects includes protocols/core/a.h '#include "sim/world.h"'
+  rejects includes protocols/core/a.h '#include "sim/engine/world.h"'
   rejects includes protocols/core/a.h '#include "protocols/clocks/vector_clock.h"'
   rejects includes protocols/core/a.h '#include <google/protobuf/message.h>'
   rejects includes protocols/clocks/a.h '#include "protocols/consensus/raft.h"'
   rejects includes protocols/dissemination/a.h '#include "protocols/coordination/lock.h"'
   rejects includes protocols/consensus/a.h '#include "protocols/dissemination/gossip.h"'
-  rejects includes protocols/consensus/a.h '  #  include "sim/world.h"'
+  rejects includes protocols/consensus/a.h '  #  include "sim/engine/world.h"'
   rejects includes protocols/tracing/a.h '#include "protocols/collector/agent.h"'
   rejects includes protocols/collector/a.h '#include "invariants/verdict.h"'
   rejects includes protocols/raft/a.h '#include "protocols/core/types.h"'
-  rejects includes tools/a.h '#include "tools/views/terminal.h"'
-  rejects includes tools/experiments/a.h '#include "tools/views/terminal.h"'
-  rejects includes tools/views/a.h '#include "tools/commands/command.h"'
+  rejects includes tools/a.h '#include "tools/reports/text/terminal.h"'
+  rejects includes tools/running/a.h '#include "tools/reports/text/terminal.h"'
+  rejects includes tools/reports/text/a.h '#include "tools/commands/command.h"'
   rejects includes tools/other/a.h '#include "tools/binding/catalog.h"'
-  accepts includes tools/views/a.h '#include "tools/experiments/experiment.h"'
+  accepts includes tools/reports/text/a.h '#include "tools/running/experiment.h"'
+  rejects includes tools/reports/text/a.h '#include "tools/reports/pictures/page.h"'
+  rejects includes tools/fuzzing/a.h '#include "tools/programs/console.h"'
+  rejects includes tools/properties/a.h '#include "tools/programs/console.h"'
+  accepts includes tools/commands/a.h '#include "tools/programs/console.h"'
   rejects includes sim/a.h '#include "protocols/consensus/raft.h"'
   rejects includes sim/faults/a.cc '#include "scenarios/scenario.pb.h"'
   rejects includes sim/a.h '#include <google/protobuf/message.h>'
   rejects includes sim/a.h '#include "world.h"'
   rejects includes sim/a.h '#include "gtest/gtest.h"'
-  rejects includes invariants/a.h '#include "sim/world.h"'
+  rejects includes invariants/a.h '#include "sim/engine/world.h"'
   rejects includes invariants/a.h '#include "tools/binding/catalog.h"'
   rejects includes scenarios/a.h '#include "protocols/consensus/raft.h"'
   rejects includes scenarios/a.h '#include "tools/binding/catalog.h"'
-  rejects includes tools/main.cc '#include <CLI/CLI.hpp>'
+  rejects includes tools/commands/main.cc '#include <CLI/CLI.hpp>'
   accepts includes protocols/coordination/a.h '#include "protocols/consensus/raft.h"'
   accepts includes protocols/collector/a.h '#include "protocols/tracing/otlp.pb.h"'
   accepts includes protocols/machines/a.h '#include "protocols/tracing/span.h"'
   accepts includes protocols/core/a.h '#include "absl/status/status.h"'
-  accepts includes sim/faults/a.cc '#include "sim/fault.h"'
+  accepts includes sim/faults/a.cc '#include "sim/faults/fault.h"'
   accepts includes scenarios/a.cc '#include "scenarios/scenario.pb.h"'
-  accepts includes tests/a.cc '#include "sim/world.h"'
+  accepts includes tests/a.cc '#include "sim/engine/world.h"'
   accepts includes sim/a.h '#include <vector>'
   accepts includes sim/a.h '// #include "tools/binding/catalog.h"'
 

@@ -10,7 +10,7 @@ export default [
   {languageOptions: {globals: {...globals.browser, ...globals.node}}},
   {
     // These scripts are joined into one and share their names. tsc reports an undefined name.
-    files: ["tools/pictures/page/*.js"],
+    files: ["tools/reports/pictures/page/*.js"],
     languageOptions: {sourceType: "script"},
     rules: {"no-undef": "off", "no-unused-vars": ["error", {vars: "local"}]},
   },

@@ -12,7 +12,7 @@ cd "$1"
 find protocols sim invariants scenarios tools tests \( -name '*.h' -o -name '*.cc' \) ! -path 'tests/stored/*' | LC_ALL=C sort | xargs awk '
 BEGIN {
   # For each folder, the folders and libraries that it may include besides itself. Lower layers come first.
-  may["protocols/core"] = "absl"
+  may["protocols/core"] = "absl boost"
   may["protocols/clocks"] = "absl protocols/core protocols/machines"
   may["protocols/tracing"] = "absl protocols/core protobuf otlp"
   may["protocols/machines"] = "absl protocols/core protocols/tracing"
@@ -25,7 +25,7 @@ BEGIN {
   may["protocols/coordination"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
                                   " protocols/dissemination"
   may["protocols/collector"] = "absl protocols/core protocols/machines protocols/clocks protocols/consensus" \
-                               " protocols/convergence protocols/dissemination protocols/tracing protobuf otlp topology"
+                               " protocols/convergence protocols/dissemination protocols/tracing protobuf otlp topology boost"
   may["protocols/backend"] = "absl protocols/core protocols/tracing protocols/collector"
   may["protocols/foreign"] = "absl protocols/core protocols/machines protocols/replication"
   may["sim"] = "absl protocols/core causal_graph"
@@ -33,27 +33,47 @@ BEGIN {
   may["scenarios"] = "absl protocols/core sim protobuf topology"
   # Servers contain nothing of the simulator.
   may["tools/runtime"] = "absl protocols/core protocols/tracing boost CLI11"
-  may["tools/node"] = "absl protocols/core protocols/tracing protocols/machines tools/runtime"
+  may["tools/runtime/node"] = "absl protocols/core protocols/tracing protocols/machines tools/runtime"
   may["tools"] = "everything"
   may["tests"] = "everything"
 
-  # The layers inside tools/, lowest first. A file may include its own layer and lower ones.
-  count = split("support import histories tallies witness workloads applicability binding verdicts fact_logs programs experiments findings explaining comparing shrinking views sizing pictures seam fuzzing commands properties conformance", layers, " ")
-  for (i = 1; i <= count; ++i) rank[layers[i]] = i
+  # The floors of tools/, lowest first. A file may include its own floor and lower ones.
+  count = split("support inputs binding running findings reports fuzzing commands properties conformance", names, " ")
+  for (i = 1; i <= count; ++i) rank[names[i]] = i
+  rank["sizing"] = rank["programs"] = rank["fuzzing"]  # none of these three includes another
+
+  # The order within a floor, lowest first. The name of the floor stands for the files directly in it.
+  count = split("inputs/traces inputs/collector_config inputs/histories " \
+                "binding/tallies binding/witness binding/workloads binding/applicability binding binding/plain " \
+                "running/verdicts running/fact_logs running findings findings/shrinking " \
+                "reports/explaining reports/comparing reports/text reports/pictures", names, " ")
+  for (i = 1; i <= count; ++i) place[names[i]] = i
+
   # These stay directly in tools/, where users include them.
-  layer_of["tools/bind.h"] = layer_of["tools/bind_backend.h"] = "binding"
-  layer_of["tools/rapidcheck.h"] = "properties"
-  layer_of["tools/options.h"] = layer_of["tools/commands.h"] = layer_of["tools/main.cc"] = "commands"
+  floor_of["tools/bind.h"] = floor_of["tools/bind_backend.h"] = "binding"
+  floor_of["tools/rapidcheck.h"] = "properties"
 }
 
-function layer(path,  parts) {
-  if (path in layer_of) return layer_of[path]
+function floor(path,  parts) {
+  if (path in floor_of) return floor_of[path]
   return split(path, parts, "/") > 2 ? parts[2] : "support"
+}
+
+function part(path,  parts) {
+  return split(path, parts, "/") > 3 && (parts[2] "/" parts[3]) in place ? parts[2] "/" parts[3] : floor(path)
+}
+
+function may_include(path, target,  own, other) {
+  own = floor(path)
+  other = floor(target)
+  if (other == own) return !(part(path) in place) || place[part(target)] <= place[part(path)]
+  return other in rank && rank[other] < rank[own] && (other != "programs" || own == "commands")
 }
 
 function folder(path,  parts) {
   split(path, parts, "/")
-  return parts[1] == "protocols" || path ~ /^tools\/(runtime|node)\// ? parts[1] "/" parts[2] : parts[1]
+  if (path ~ /^tools\/runtime\/node\//) return "tools/runtime/node"
+  return parts[1] == "protocols" || path ~ /^tools\/runtime\// ? parts[1] "/" parts[2] : parts[1]
 }
 
 # Classifies an included path: a folder of the project, a library, "standard", or "" if unknown.
@@ -89,9 +109,8 @@ function reject(why) {
   if (!(from in may)) reject(from "/ is not in the table of tests/lint/includes.sh: add its allowed includes")
   else if (to == "") reject("\"" target "\": write the path from the root of the repository")
   else if (from == "tools" && to == "tools") {
-    if (!(layer(FILENAME) in rank)) reject("tools/" layer(FILENAME) "/ is not a layer of tests/lint/includes.sh")
-    else if (!(layer(target) in rank) || rank[layer(target)] > rank[layer(FILENAME)])
-      reject("the layer " layer(FILENAME) " of tools/ must not include " target)
+    if (!(floor(FILENAME) in rank)) reject("tools/" floor(FILENAME) "/ is not a floor of tests/lint/includes.sh")
+    else if (!may_include(FILENAME, target)) reject("tools/" part(FILENAME) "/ must not include " target)
   } else if (may[from] != "everything" && to != from && to != "standard" && index(" " may[from] " ", " " to " ") == 0)
     reject(from "/ must not include " target)
 }

@@ -8,7 +8,8 @@ nm=$1
 shift
 "$nm" --defined-only --extern-only "$@" | awk '
 BEGIN {
-  split("core facts foreign sim scenarios invariants consistency tools faultline absl google CLI YAML __gnu_cxx", names, " ")
+  split("core facts foreign sim scenarios invariants consistency tools faultline absl google boost CLI pugi utf8 YAML " \
+        "__gnu_cxx", names, " ")
   for (i in names) reserved[names[i]] = 1
 }
 # A nested name is N, qualifiers, and each part after its length (Itanium C++ ABI, 5.1.5).

@@ -61,6 +61,8 @@ def unit_of(path: str) -> str:
     if Path(path).match("conformance_*_test.cc"):  # their names clash, and each attempt to join them takes long
         return path
     parts = Path(path).parent.parts or (".",)
+    if parts[:2] in (("tools", "inputs"), ("tools", "reports")):
+        return "/".join(parts[:3])
     return "/".join(parts[:{"tests": 2, "tools": 2, "docs": len(parts)}.get(parts[0], 1)])
 
 

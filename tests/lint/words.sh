@@ -37,7 +37,8 @@ FNR == 1 { in_comment = 0 }
   }
 
   # OTLP has attributes that are doubles; they are carried, not computed with.
-  if (FILENAME !~ /^protocols\/tracing\//) forbid("(float|double)($|[^A-Za-z0-9_])", "use integers or ratios")
+  if (FILENAME !~ /^protocols\/(tracing\/|core\/support\/json)/)
+    forbid("(float|double)($|[^A-Za-z0-9_])", "use integers or ratios")
   forbid("#[ \t]*include[ \t]*<random>", "draw random numbers from Chooser or Env")
   forbid("(system|steady|high_resolution|utc|file)_clock", "use simulated time")
   forbid("(std|absl)::[Hh]ash($|[^A-Za-z0-9_])", "differs by library or by process: use Fingerprint")

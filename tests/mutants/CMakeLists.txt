@@ -15,7 +15,7 @@ target_link_libraries(faultline_hunter PUBLIC faultline_harness faultline_fuzz_p
 # ENGINE_SOURCES. Warnings are off: a mutant may leave code unused.
 set(ENGINE_SOURCES "/protocols/(core/|collector/traffic\\.h|tracing/span\\.h)")
 set(engine_headers invariants/invariant.h sim/run.h tests/mutants/hunter.h tools/binding/bound.h tools/binding/catalog.h
-  tools/histories/history_recorder.h tools/binding/parameters.h tools/tallies/span_tally.h)
+  tools/inputs/histories/history_recorder.h tools/binding/parameters.h tools/binding/tallies/span_tally.h)
 file(CONFIGURE OUTPUT empty.cc CONTENT "")
 foreach(level Og O1)
   add_library(mutant_headers_${level} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)

@@ -33,7 +33,7 @@
 #include "protocols/machines/span_store.h"
 #include "tests/harness/in_child.h"
 #include "tests/paths.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace {
 

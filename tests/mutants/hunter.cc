@@ -45,11 +45,11 @@
 #include "tests/harness/in_child.h"
 #include "tests/harness/through_format.h"
 #include "tools/binding/catalog.h"
-#include "tools/experiments/experiment.h"
-#include "tools/explaining/explanation.h"
-#include "tools/explaining/verdict_names.h"
-#include "tools/shrinking/protocols/trials.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/findings/shrinking/protocols/trials.h"
+#include "tools/findings/shrinking/shrinker.h"
+#include "tools/reports/explaining/explanation.h"
+#include "tools/reports/explaining/verdict_names.h"
+#include "tools/running/experiment.h"
 #include "tools/support/exit_code.h"
 
 namespace {

@@ -19,7 +19,7 @@ fresh_tree() {
   mkdir -p "$tree/protocols/consensus" "$tree/sim" "$tree/scenarios" "$tree/tests/mutants/echo" "$tree/tests/testdata/echo"
   mkdir "$tree/tests/mutants/scenarios"
   printf 'Listen();\nThink();\nAnswer();\nSleep();\n' >"$tree/protocols/consensus/echo.h"
-  cp "$tree/protocols/consensus/echo.h" "$tree/sim/world.h"
+  cp "$tree/protocols/consensus/echo.h" "$tree/sim/engine/world.h"
   echo 'nodes 1' >"$tree/tests/testdata/echo/hello.txt"
   echo 'swarm {}' >"$tree/scenarios/swarm.txtpb"
   cat >"$good" <<'PATCH'
@@ -99,7 +99,7 @@ spoils 's/^-Answer();/-Shout();/' 'does not apply'
 spoils 's/^ Listen();/ Look();/' 'does not apply' # patch would accept this with fuzz
 spoils '/^---/,$d' 'want a diff'
 spoils 's/^-Answer();/-Answer();\n+Answer();/; s/4 +1,3/4 +1,4/' 'changes nothing'
-spoils 's,protocols/consensus/echo.h,sim/world.h,' 'may change only files in protocols/'
+spoils 's,protocols/consensus/echo.h,sim/engine/world.h,' 'may change only files in protocols/'
 spoils 's,consensus/echo.h,consensus/gone.h,' 'there is no protocols/consensus/gone.h'
 
 fresh_tree

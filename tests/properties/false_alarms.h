@@ -7,7 +7,7 @@
 #include "absl/strings/match.h"
 #include "sim/report.h"
 #include "tests/properties/typed_scenario.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace properties {
 

@@ -7,8 +7,8 @@
 #include "rapidcheck/gtest.h"
 #include "scenarios/format/load.h"
 #include "tests/properties/false_alarms.h"
-#include "tools/experiments/experiment.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/running/experiment.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace properties::short_scenarios_test {
 namespace {

@@ -17,10 +17,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "rapidcheck.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "tests/harness/trial.h"
 #include "tests/properties/typed_values.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 #include "tools/support/shell_words.h"
 
 namespace properties {

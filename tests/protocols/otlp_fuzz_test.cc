@@ -7,10 +7,10 @@
 #include <string>
 #include <vector>
 
-#include "protocols/tracing/files/trace_files.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/span.h"
 #include "tests/paths.h"
+#include "tools/inputs/traces/trace_files.h"
 
 namespace tracing::otlp_fuzz_test {
 namespace {

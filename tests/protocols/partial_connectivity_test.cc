@@ -6,7 +6,7 @@
 
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
-#include "sim/world.h"
+#include "sim/engine/world.h"
 #include "tools/conformance/witness.h"
 
 extern template struct harness::Stage<raft::Node>;

@@ -9,7 +9,7 @@
 
 #include "gtest/gtest.h"
 #include "protocols/core/env.h"
-#include "sim/world.h"
+#include "sim/engine/world.h"
 #include "tests/paths.h"
 
 // [quoted in docs/protocols/writing-a-protocol.md]

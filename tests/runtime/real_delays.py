@@ -4,7 +4,7 @@
 
 Each server, and the SDK, gets a network namespace of its own with a TUN device, so this needs root. The script carries
 the packets between them, with a delay of 5 ms. The partition cuts the SDK off, and begins after 10 s.
-tests/tools/verdicts/waits_test.cc compares the model with the results.
+tests/tools/running/verdicts/waits_test.cc compares the model with the results.
 """
 import argparse
 import ctypes

@@ -51,9 +51,10 @@ if(FAULTLINE_SANITIZE STREQUAL thread)
 endif()
 
 add_executable(readers_test ../harness/golden.cc)
-foreach(pattern core/* protocols/json protocols/otlp* protocols/trace_files protocols/tracing/* scenarios/kind scenarios/load
-    scenarios/seed_file scenarios/text scenarios/tier_* tools/*/check* tools/*/field_* tools/*/history_events
-    tools/*/history_file tools/programs/* tools/import/* scenarios/programs tools/*/fact_*)
+foreach(pattern core/* protocols/otlp* protocols/tracing/* scenarios/kind scenarios/load scenarios/programs
+    scenarios/seed_file scenarios/text scenarios/tier_* tools/inputs/collector_config/* tools/inputs/histories/check*
+    tools/inputs/histories/fact_* tools/inputs/histories/field_* tools/inputs/histories/history_events
+    tools/inputs/histories/history_file tools/inputs/traces/* tools/binding/tallies/field_* tools/programs/*)
   file(GLOB sources CONFIGURE_DEPENDS ${PROJECT_SOURCE_DIR}/tests/${pattern}_test.cc)
   if(NOT sources)
     message(FATAL_ERROR "no test matches tests/${pattern}_test.cc")
@@ -82,7 +83,7 @@ foreach(target readers_test programs_test runtime_test raft_binding faultline_in
     target_compile_options(${target} PRIVATE -fno-sanitize=fuzzer-no-link)
   endif()
 endforeach()
-foreach(group commands parsing views sizing pictures)
+foreach(group commands parsing text sizing pictures)
   set_property(SOURCE ${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx TARGET_DIRECTORY faultline_tools
     APPEND PROPERTY COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
 endforeach()

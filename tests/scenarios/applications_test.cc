@@ -7,7 +7,7 @@
 
 #include "gtest/gtest.h"
 #include "scenarios/format/load.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace applications_test {
 namespace {

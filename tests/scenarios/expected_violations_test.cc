@@ -8,8 +8,8 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/format/load.h"
-#include "tools/experiments/experiment.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/running/experiment.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace expected_violations_test {
 namespace {

@@ -13,7 +13,7 @@
 #include "protocols/tracing/span_ref.h"
 #include "scenarios/format/load.h"
 #include "tests/harness/workspace.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace generated_load_test {
 namespace {

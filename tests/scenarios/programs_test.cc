@@ -3,10 +3,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "gmock/gmock.h"
-#include "scenarios/format/command_words.h"
-#include "scenarios/format/placeholders.h"
-#include "scenarios/format/platform.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/command_words.h"
+#include "scenarios/format/programs/placeholders.h"
+#include "scenarios/format/programs/platform.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/temporary_folder.h"
 

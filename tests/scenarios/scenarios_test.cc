@@ -16,12 +16,12 @@
 #include "scenarios/embedded.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/load.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "tools/binding/catalog.h"
-#include "tools/experiments/casting.h"
-#include "tools/experiments/experiment.h"
-#include "tools/verdicts/campaign_verdict.h"
-#include "tools/views/campaign_text.h"
+#include "tools/reports/text/campaign_text.h"
+#include "tools/running/casting.h"
+#include "tools/running/experiment.h"
+#include "tools/running/verdicts/campaign_verdict.h"
 
 namespace scenarios_test {
 namespace {

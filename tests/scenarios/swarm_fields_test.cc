@@ -13,8 +13,8 @@
 #include "google/protobuf/text_format.h"
 #include "gtest/gtest.h"
 #include "scenarios/swarm/swarm.h"
-#include "sim/fault.h"
-#include "tools/experiments/experiment.h"
+#include "sim/faults/fault.h"
+#include "tools/running/experiment.h"
 
 namespace scenarios::swarm_fields_test {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace scenarios::swarm_given_test {
 namespace {

@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "gtest/gtest.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace scenarios::swarm_reach_test {
 namespace {

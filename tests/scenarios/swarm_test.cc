@@ -13,8 +13,8 @@
 #include "gtest/gtest.h"
 #include "protocols/core/chooser.h"
 #include "scenarios/swarm/swarm_features.h"
-#include "sim/fault.h"
-#include "tools/experiments/experiment.h"
+#include "sim/faults/fault.h"
+#include "tools/running/experiment.h"
 
 namespace scenarios::swarm_test {
 namespace {

@@ -7,10 +7,10 @@
 #include "protocols/core/params.h"
 #include "scenarios/format/latency.h"
 #include "scenarios/format/load.h"
-#include "sim/trigger.h"
+#include "sim/faults/trigger.h"
 #include "tests/paths.h"
-#include "tools/comparing/margin.h"
-#include "tools/experiments/experiment.h"
+#include "tools/reports/comparing/margin.h"
+#include "tools/running/experiment.h"
 
 namespace scenarios::units_test {
 namespace {

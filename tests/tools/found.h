@@ -6,8 +6,8 @@
 
 #include "gtest/gtest.h"
 #include "scenarios/format/seed_file.h"
-#include "tools/experiments/experiment.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/findings/shrinking/shrinker.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

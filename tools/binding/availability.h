@@ -11,7 +11,7 @@
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 #include "sim/report.h"
-#include "sim/service_levels.h"
+#include "sim/results/service_levels.h"
 
 namespace tools {
 

@@ -14,9 +14,9 @@
 #include "sim/run.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/fact_types.h"
-#include "tools/histories/history_recorder.h"
-#include "tools/tallies/span_tally.h"
-#include "tools/workloads/workload_driver.h"
+#include "tools/binding/tallies/span_tally.h"
+#include "tools/binding/workloads/workload_driver.h"
+#include "tools/inputs/histories/history_recorder.h"
 
 namespace collector::inline shipped {
 struct Reading;

@@ -21,7 +21,7 @@
 #include "sim/report.h"
 #include "sim/run_options.h"
 #include "tools/binding/seam.h"
-#include "tools/histories/history_recorder.h"
+#include "tools/inputs/histories/history_recorder.h"
 
 namespace tools {
 

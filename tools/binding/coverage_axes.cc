@@ -4,8 +4,8 @@
 
 #include "protocols/core/env.h"
 #include "protocols/core/text.h"
-#include "sim/own_states.h"
-#include "sim/roles.h"
+#include "sim/faults/own_states.h"
+#include "sim/faults/roles.h"
 #include "tools/binding/catalog.h"
 
 namespace tools {

@@ -1,5 +1,5 @@
 // Coverage axes: the roles and phases in which a fault may find the nodes of a protocol. They are those of an election
-// (sim/roles.h), unless the protocol declares states (sim/own_states.h).
+// (sim/faults/roles.h), unless the protocol declares states (sim/faults/own_states.h).
 #pragma once
 
 #include <string>

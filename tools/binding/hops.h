@@ -5,7 +5,7 @@
 
 #include "protocols/collector/traffic.h"
 #include "sim/plan.h"
-#include "tools/tallies/span_timer.h"
+#include "tools/binding/tallies/span_timer.h"
 
 namespace tools {
 

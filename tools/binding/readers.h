@@ -8,7 +8,7 @@
 #include "protocols/collector/reading.h"
 #include "protocols/collector/traffic.h"
 #include "sim/plan.h"
-#include "sim/service_levels.h"
+#include "sim/results/service_levels.h"
 #include "tools/binding/audit.h"
 
 namespace tools {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "invariants/invariant.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace tools {
 namespace {

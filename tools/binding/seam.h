@@ -1,5 +1,5 @@
 // The seam: the main things that the commands do differently for whole programs. The defaults are those of protocols,
-// and tools/seam/programs.cc has the values for programs. So generic code asks the catalog's entry, and not the plan.
+// and tools/programs/entry.cc has the values for programs. So generic code asks the catalog's entry, and not the plan.
 // tests/lint/seams.py lists the exceptions.
 #pragma once
 

@@ -13,7 +13,7 @@ foreach(part scenario_proto fuzz_proto scenarios tools main)
       "$<$<CONFIG:RelWithDebInfo>:-Og;--param=asan-instrumentation-with-call-threshold=0>")
   endif()
 endforeach()
-# Readers of traces gain nothing from -O3.
+# These gain nothing from -O3.
 foreach(part protocols otlp_proto)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O2>)
 endforeach()
@@ -75,8 +75,8 @@ if(FAULTLINE_UNITY)
   endforeach()
   set_target_properties(faultline_consistency PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # no group should take over 30 s
   faultline_precompile(bind_header FOR bindings HEADERS tools/bind.h)
-  faultline_precompile(tools_header FOR tools main HEADERS tools/experiments/experiment.h scenarios/format/seed_file.h
-    invariants/invariant.h sim/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
+  faultline_precompile(tools_header FOR tools main HEADERS tools/running/experiment.h scenarios/format/seed_file.h
+    invariants/invariant.h sim/faults/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
     <condition_variable> <filesystem> <fstream> <mutex> <thread>)
   # Mutants of tiers, and of the coordination service, replace one of these objects.
   set_source_files_properties(protocols/collector/tiers/node.cc protocols/coordination/service.cc PROPERTIES
@@ -84,42 +84,40 @@ if(FAULTLINE_UNITY)
   set_target_properties(faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   set_source_files_properties(${SMALL_BINDINGS} PROPERTIES UNITY_GROUP small)
   set_source_files_properties(${COORDINATION_BINDINGS} PROPERTIES UNITY_GROUP coordination)
+  # A folder is compiled as one group, unless a later pattern here matches. A small group would parse the same headers
+  # again. A change of a command must not compile CLI11 again.
+  set(GROUPS
+    "running/|findings/[^/]*$" running
+    "reports/(comparing|explaining)/|programs/story/" explaining
+    "shrinking/|fuzzing/|programs/entry" shrinking
+    "programs/(collectors|runners|storage)/" clients
+    "programs/(wire|s3)/" services
+    "support/|inputs/histories/|binding/|running/fact_logs/" base
+    "commands/(command_line|pages)" parsing)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder STEM group)
-    # A group of their own would parse the same headers again.
-    if(group MATCHES "findings|verdicts")
-      set(group experiments)
-    endif()
-    if(group MATCHES "comparing")
-      set(group explaining)
-    endif()
-    if(folder MATCHES "/tools/(shrinking|fuzzing|seam)")
-      set(group shrinking)
-    endif()
-    if(folder MATCHES "/tools/programs/(collectors|runners|storage)$")
-      set(group clients)
-    endif()
-    if(folder MATCHES "/tools/programs/(wire|s3)$")
-      set(group services)
-    endif()
-    if(group MATCHES "support|histories|tallies|workloads|applicability|binding|fact_logs")
-      set(group base)
-    endif()
-    if(source MATCHES "commands/(command_line|pages)")  # so that a change of a command does not compile CLI11 again
-      set(group parsing)
-    endif()
+    file(RELATIVE_PATH path ${PROJECT_SOURCE_DIR}/tools ${source})
+    set(rest ${GROUPS})
+    while(rest)
+      list(POP_FRONT rest pattern name)
+      if(path MATCHES "${pattern}")
+        set(group ${name})
+      endif()
+    endwhile()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
   # These see every span. They include little of the precompiled header.
-  set_source_files_properties(tools/witness/witness.cc tools/tallies/span_waits.cc PROPERTIES
+  set_source_files_properties(tools/binding/witness/witness.cc tools/binding/tallies/span_waits.cc PROPERTIES
     COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
   # These see every step of a trial of `size`.
   set_source_files_properties(tools/sizing/backlog.cc tools/sizing/gauges.cc tools/sizing/trial_run.cc PROPERTIES
     UNITY_GROUP base)
   # These execute once per command. The option goes to a group's file, since a source with options leaves its group.
-  foreach(group commands parsing views import sizing pictures explaining shrinking)
+  foreach(group commands parsing text collector_config sizing pictures explaining shrinking)
     set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()
+  set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_traces_cxx.cxx
+    PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
 endif()

@@ -18,10 +18,10 @@ set_target_properties(faultline_runtime PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY
 list(FILTER RUNTIME INCLUDE REGEX "/(group_commit|http_server|link|listener|peers|server)\\.cc$")
 set_source_files_properties(${RUNTIME} PROPERTIES UNITY_GROUP asio)
 
-add_library(faultline_node_objects OBJECT ${ON_REQUEST} tools/node/main.cc tools/node/trace_api.cc)
+add_library(faultline_node_objects OBJECT ${ON_REQUEST} tools/runtime/node/main.cc tools/runtime/node/trace_api.cc)
 function(faultline_node_offers FUNCTION HEADER)
   cmake_path(GET HEADER STEM NAME)
-  configure_file(tools/node/offers.cc.in ${PROJECT_BINARY_DIR}/node/${NAME}.cc @ONLY)
+  configure_file(tools/runtime/node/offers.cc.in ${PROJECT_BINARY_DIR}/node/${NAME}.cc @ONLY)
   target_sources(faultline_node_objects PRIVATE ${PROJECT_BINARY_DIR}/node/${NAME}.cc)
 endfunction()
 faultline_node_offers(Raft consensus/raft)

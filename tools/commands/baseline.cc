@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/printable.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "tools/commands/chosen_run.h"
 #include "tools/commands/explain_command.h"
 #include "tools/commands/perturbation.h"

@@ -5,7 +5,7 @@
 
 #include "absl/status/statusor.h"
 #include "tools/commands/explain_command.h"
-#include "tools/explaining/step_recording.h"
+#include "tools/reports/explaining/step_recording.h"
 
 namespace tools {
 

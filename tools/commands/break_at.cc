@@ -9,16 +9,16 @@
 #include "protocols/core/check.h"
 #include "protocols/core/os.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/platform.h"
+#include "scenarios/format/programs/platform.h"
 #include "sim/observers/breakpoint.h"
 #include "sim/programs/capture.h"
 #include "sim/programs/machine.h"
-#include "tools/experiments/difference.h"
 #include "tools/findings/program_changes.h"
 #include "tools/programs/acts.h"
+#include "tools/reports/text/debug_text.h"
+#include "tools/running/difference.h"
 #include "tools/support/optimisation.h"
 #include "tools/support/shell_words.h"
-#include "tools/views/debug_text.h"
 
 namespace tools {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "scenarios/format/seed_file.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

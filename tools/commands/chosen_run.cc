@@ -10,10 +10,10 @@
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/kind.h"
+#include "scenarios/format/programs/roots/pack.h"
 #include "scenarios/format/seed_file.h"
-#include "scenarios/roots/pack.h"
 #include "tools/commands/printing.h"
-#include "tools/experiments/casting.h"
+#include "tools/running/casting.h"
 
 namespace tools {
 namespace {

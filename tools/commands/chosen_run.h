@@ -8,8 +8,8 @@
 
 #include "absl/status/statusor.h"
 #include "tools/commands/command.h"
-#include "tools/experiments/experiment.h"
-#include "tools/explaining/question.h"
+#include "tools/reports/explaining/question.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

@@ -7,7 +7,7 @@
 
 #include "protocols/core/params.h"
 #include "scenarios/format/printable.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
 

@@ -23,8 +23,8 @@
 #include <vector>
 
 #include "absl/status/status.h"
-#include "tools/experiments/seeds.h"
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
+#include "tools/running/seeds.h"
 
 namespace tools {
 

@@ -18,7 +18,7 @@
 #include "scenarios/format/kind.h"
 #include "scenarios/format/meaning.h"
 #include "scenarios/format/printable.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "tools/binding/catalog.h"
 #include "tools/commands/command.h"
 #include "tools/commands/completions.h"

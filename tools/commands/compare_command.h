@@ -6,8 +6,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/experiments/seeds.h"
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
+#include "tools/running/seeds.h"
 
 namespace tools {
 

@@ -5,11 +5,11 @@
 
 #include "tools/commands/compare_command.h"
 #include "tools/commands/printing.h"
-#include "tools/experiments/in_order.h"
+#include "tools/reports/text/paired_report.h"
+#include "tools/reports/text/terminal.h"
+#include "tools/running/in_order.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"
-#include "tools/views/paired_report.h"
-#include "tools/views/terminal.h"
 
 namespace tools {
 namespace {

@@ -4,8 +4,8 @@
 #include <optional>
 #include <string>
 
-#include "tools/experiments/seeds.h"
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
+#include "tools/running/seeds.h"
 
 namespace tools {
 

@@ -11,16 +11,16 @@
 #include "tools/commands/command.h"
 #include "tools/commands/outputs.h"
 #include "tools/commands/printing.h"
-#include "tools/explaining/explanation.h"
-#include "tools/explaining/story.h"
 #include "tools/findings/nearby_seeds.h"
+#include "tools/reports/explaining/explanation.h"
+#include "tools/reports/explaining/story.h"
+#include "tools/reports/text/explain_text.h"
+#include "tools/reports/text/parting_text.h"
+#include "tools/reports/text/terminal.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
-#include "tools/views/explain_text.h"
-#include "tools/views/parting_text.h"
-#include "tools/views/terminal.h"
 
 namespace tools {
 namespace {

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "tools/commands/chosen_run.h"
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
 
 namespace tools {
 

@@ -7,7 +7,7 @@
 #include <vector>
 
 #include "protocols/core/types.h"
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
 
 namespace tools {
 

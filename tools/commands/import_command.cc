@@ -7,10 +7,10 @@
 #include "tools/commands/command.h"
 #include "tools/commands/outputs.h"
 #include "tools/commands/printing.h"
-#include "tools/import/import.h"
+#include "tools/inputs/collector_config/import.h"
+#include "tools/reports/text/import_report.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/shell_words.h"
-#include "tools/views/import_report.h"
 
 namespace tools {
 namespace {

@@ -17,7 +17,7 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
-#include "scenarios/format/test_command.h"
+#include "scenarios/format/programs/test_command.h"
 #include "tools/commands/command.h"
 #include "tools/commands/outputs.h"
 #include "tools/commands/printing.h"
@@ -27,12 +27,12 @@
 #include "tools/fuzzing/fuzz_report.h"
 #include "tools/fuzzing/latest_campaigns.h"
 #include "tools/fuzzing/review_page.h"
+#include "tools/reports/text/report_text.h"
+#include "tools/reports/text/terminal.h"
+#include "tools/running/verdicts/campaign_verdict.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
-#include "tools/verdicts/campaign_verdict.h"
-#include "tools/views/report_text.h"
-#include "tools/views/terminal.h"
 
 namespace tools {
 namespace {

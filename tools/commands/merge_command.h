@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
 
 namespace tools {
 

@@ -8,8 +8,8 @@
 #include <cstring>
 #include <filesystem>
 
-#include "protocols/tracing/files/trace_files.h"
 #include "scenarios/format/printable.h"
+#include "tools/inputs/traces/trace_files.h"
 
 namespace tools {
 namespace {

@@ -6,14 +6,14 @@
 
 #include "scenarios/format/printable.h"
 #include "tools/commands/command.h"
-#include "tools/experiments/confirmation.h"
-#include "tools/experiments/notes.h"
+#include "tools/reports/text/assertion_report.h"
+#include "tools/reports/text/report_text.h"
+#include "tools/reports/text/terminal.h"
+#include "tools/reports/text/wrapping.h"
+#include "tools/running/confirmation.h"
+#include "tools/running/notes.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
-#include "tools/views/assertion_report.h"
-#include "tools/views/report_text.h"
-#include "tools/views/terminal.h"
-#include "tools/views/wrapping.h"
 
 namespace tools {
 namespace {

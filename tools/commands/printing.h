@@ -4,9 +4,9 @@
 #include <string>
 
 #include "absl/status/status.h"
-#include "sim/assertion_counts.h"
-#include "tools/experiments/experiment.h"
-#include "tools/views/output_options.h"
+#include "sim/results/assertion_counts.h"
+#include "tools/reports/text/output_options.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

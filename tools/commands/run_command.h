@@ -7,9 +7,9 @@
 #include <vector>
 
 #include "tools/commands/exports.h"
-#include "tools/experiments/experiment.h"
-#include "tools/experiments/seeds.h"
-#include "tools/views/output_options.h"
+#include "tools/reports/text/output_options.h"
+#include "tools/running/experiment.h"
+#include "tools/running/seeds.h"
 
 namespace tools {
 

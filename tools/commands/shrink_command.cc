@@ -14,17 +14,17 @@
 #include "tools/findings/packing.h"
 #include "tools/findings/program_changes.h"
 #include "tools/findings/recurrence.h"
-#include "tools/shrinking/finding.h"
+#include "tools/findings/shrinking/finding.h"
+#include "tools/reports/text/explain_text.h"
+#include "tools/reports/text/judgement_text.h"
+#include "tools/reports/text/output_options.h"
+#include "tools/reports/text/report_text.h"
+#include "tools/reports/text/terminal.h"
 #include "tools/support/build_info.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
-#include "tools/views/explain_text.h"
-#include "tools/views/judgement_text.h"
-#include "tools/views/output_options.h"
-#include "tools/views/report_text.h"
-#include "tools/views/terminal.h"
 
 namespace tools {
 namespace {

@@ -11,12 +11,12 @@
 #include "tools/commands/command.h"
 #include "tools/commands/outputs.h"
 #include "tools/commands/printing.h"
-#include "tools/import/import.h"
+#include "tools/inputs/collector_config/import.h"
+#include "tools/reports/text/report_text.h"
 #include "tools/sizing/answers.h"
 #include "tools/sizing/answers_report.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/interrupt.h"
-#include "tools/views/report_text.h"
 
 namespace tools {
 namespace {

@@ -4,11 +4,11 @@
 #include <vector>
 
 #include "protocols/core/params.h"
-#include "protocols/tracing/files/trace_files.h"
 #include "tools/commands/command.h"
 #include "tools/commands/printing.h"
+#include "tools/inputs/traces/trace_files.h"
+#include "tools/reports/text/audit_report.h"
 #include "tools/support/exit_code.h"
-#include "tools/views/audit_report.h"
 
 namespace tools {
 namespace {

@@ -11,9 +11,9 @@
 #include "invariants/invariant.h"
 #include "protocols/collector/collector.h"
 #include "sim/run.h"
-#include "tools/histories/history_recorder.h"
-#include "tools/tallies/span_tally.h"
-#include "tools/witness/witness.h"
+#include "tools/binding/tallies/span_tally.h"
+#include "tools/binding/witness/witness.h"
+#include "tools/inputs/histories/history_recorder.h"
 
 namespace harness {
 

@@ -23,7 +23,7 @@
 #include "protocols/core/chooser.h"
 #include "protocols/core/text.h"
 #include "protocols/core/wire.h"
-#include "sim/world.h"
+#include "sim/engine/world.h"
 #include "tools/bind.h"
 #include "tools/conformance/rough_link.h"
 #include "tools/conformance/run.h"

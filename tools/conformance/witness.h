@@ -9,7 +9,7 @@
 
 #include "protocols/core/facts.h"
 #include "protocols/core/types.h"
-#include "sim/world.h"
+#include "sim/engine/world.h"
 
 namespace harness {
 

@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/seed_file.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 #include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
 

@@ -4,10 +4,10 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "scenarios/format/input_lines.h"
+#include "scenarios/format/programs/input_lines.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
-#include "tools/experiments/difference.h"
+#include "tools/running/difference.h"
 #include "tools/support/number_text.h"
 
 namespace tools {

@@ -10,8 +10,8 @@
 #include <optional>
 #include <string>
 
-#include "tools/experiments/experiment.h"
 #include "tools/findings/failure.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

@@ -4,8 +4,8 @@
 #include <string>
 
 #include "absl/status/statusor.h"
+#include "scenarios/format/programs/roots/pack.h"
 #include "scenarios/format/seed_file.h"
-#include "scenarios/roots/pack.h"
 
 namespace tools {
 

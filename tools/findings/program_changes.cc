@@ -6,7 +6,7 @@
 #include <string_view>
 
 #include "absl/strings/match.h"
-#include "scenarios/roots/pack.h"
+#include "scenarios/format/programs/roots/pack.h"
 #include "sim/programs/machine.h"
 #include "tools/findings/input_changes.h"
 

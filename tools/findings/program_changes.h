@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "scenarios/format/platform.h"
+#include "scenarios/format/programs/platform.h"
 
 namespace tools {
 

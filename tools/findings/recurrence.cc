@@ -4,7 +4,7 @@
 #include <system_error>
 
 #include "protocols/core/check.h"
-#include "sim/node_crash.h"
+#include "sim/engine/node_crash.h"
 #include "sim/programs/report.h"
 #include "tools/findings/seed_batches.h"
 #include "tools/findings/trial_end.h"

@@ -9,8 +9,8 @@
 #include <cstdint>
 #include <optional>
 
-#include "tools/experiments/experiment.h"
 #include "tools/findings/failure.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

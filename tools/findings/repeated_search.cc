@@ -5,10 +5,10 @@
 
 #include "invariants/traits.h"
 #include "protocols/core/check.h"
-#include "scenarios/format/programs.h"
+#include "scenarios/format/programs/programs.h"
 #include "scenarios/format/stored_search.h"
 #include "sim/programs/report.h"
-#include "sim/promise_counts.h"
+#include "sim/results/promise_counts.h"
 #include "tools/findings/seed_batches.h"
 #include "tools/findings/stored_signature.h"
 #include "tools/findings/trial_end.h"

@@ -3,13 +3,13 @@
 #include <algorithm>
 #include <utility>
 
-#include "scenarios/format/platform.h"
+#include "scenarios/format/programs/platform.h"
 #include "sim/programs/report.h"
 #include "tools/findings/nearby_seeds.h"
 #include "tools/findings/program_changes.h"
 #include "tools/findings/stored_signature.h"
+#include "tools/running/verdicts/verdict.h"
 #include "tools/support/exit_code.h"
-#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace replays {

@@ -3,7 +3,7 @@
 #include <chrono>
 #include <vector>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace tools {
 

@@ -6,9 +6,9 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_split.h"
 #include "absl/strings/strip.h"
-#include "sim/node_crash.h"
-#include "sim/pattern.h"
-#include "tools/programs/log_lines.h"
+#include "sim/engine/node_crash.h"
+#include "sim/faults/pattern.h"
+#include "tools/findings/log_lines.h"
 
 namespace tools {
 namespace {

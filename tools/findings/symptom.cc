@@ -4,8 +4,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "invariants/traits.h"
-#include "scenarios/format/programs.h"
-#include "sim/fault.h"
+#include "scenarios/format/programs/programs.h"
+#include "sim/faults/fault.h"
 #include "tools/findings/stored_signature.h"
 
 namespace tools {

@@ -13,8 +13,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/comparing/figures.h"
 #include "tools/fuzzing/counters.h"
+#include "tools/reports/comparing/figures.h"
 
 namespace tools {
 

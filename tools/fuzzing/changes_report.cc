@@ -8,9 +8,9 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "scenarios/format/printable.h"
+#include "tools/reports/text/columns.h"
+#include "tools/reports/text/figure_report.h"
 #include "tools/support/number_text.h"
-#include "tools/views/columns.h"
-#include "tools/views/figure_report.h"
 
 namespace tools {
 namespace changes_report {

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "tools/fuzzing/changes.h"
-#include "tools/views/json_fields.h"
+#include "tools/reports/text/json_fields.h"
 
 namespace tools {
 

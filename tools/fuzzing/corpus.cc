@@ -18,9 +18,9 @@
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/printable.h"
-#include "scenarios/roots/pack.h"
+#include "scenarios/format/programs/roots/pack.h"
+#include "tools/findings/shrinking/reduce.h"
 #include "tools/findings/symptom.h"
-#include "tools/shrinking/reduce.h"
 
 namespace tools {
 namespace {

@@ -17,11 +17,11 @@
 #include "absl/strings/strip.h"
 #include "protocols/core/check.h"
 #include "protocols/core/fingerprint.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 #include "scenarios/format/file.h"
 #include "scenarios/format/printable.h"
-#include "tools/comparing/figures.h"
-#include "tools/views/report_json.h"
+#include "tools/reports/comparing/figures.h"
+#include "tools/reports/text/report_json.h"
 
 namespace tools {
 namespace counter_files {

@@ -14,11 +14,11 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "tools/experiments/experiment.h"
+#include "tools/findings/shrinking/shrinker.h"
 #include "tools/fuzzing/corpus.h"
 #include "tools/fuzzing/fuzz_results.h"
 #include "tools/fuzzing/repeat_rates.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

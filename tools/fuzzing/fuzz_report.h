@@ -7,9 +7,9 @@
 
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/untried.h"
-#include "tools/views/campaign_text.h"
-#include "tools/views/json_fields.h"
-#include "tools/views/terminal.h"
+#include "tools/reports/text/campaign_text.h"
+#include "tools/reports/text/json_fields.h"
+#include "tools/reports/text/terminal.h"
 
 namespace tools {
 

@@ -11,9 +11,9 @@
 #include "absl/status/statusor.h"
 #include "protocols/core/fingerprint.h"
 #include "sim/report.h"
-#include "tools/experiments/parameter_coverage.h"
-#include "tools/experiments/run_totals.h"
 #include "tools/fuzzing/traits.h"
+#include "tools/running/parameter_coverage.h"
+#include "tools/running/run_totals.h"
 
 namespace tools {
 

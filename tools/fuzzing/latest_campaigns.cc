@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "scenarios/format/printable.h"
-#include "scenarios/format/test_command.h"
+#include "scenarios/format/programs/test_command.h"
 #include "sim/programs/plan.h"
 
 namespace tools {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 #include "scenarios/format/file.h"
 
 namespace tools {

@@ -10,7 +10,7 @@
 #include "absl/strings/match.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "scenarios/format/platform.h"
+#include "scenarios/format/programs/platform.h"
 #include "sim/programs/report.h"
 
 namespace tools {

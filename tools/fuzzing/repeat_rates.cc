@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "protocols/core/fingerprint.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace tools {
 

@@ -14,8 +14,8 @@
 #include "tools/fuzzing/changes.h"
 #include "tools/fuzzing/fuzz_results.h"
 #include "tools/fuzzing/roll.h"
-#include "tools/views/json_fields.h"
-#include "tools/views/terminal.h"
+#include "tools/reports/text/json_fields.h"
+#include "tools/reports/text/terminal.h"
 
 namespace tools {
 

@@ -13,11 +13,11 @@
 #include "scenarios/format/text.h"
 #include "tools/fuzzing/cause_sentence.h"
 #include "tools/fuzzing/changes_report.h"
+#include "tools/reports/text/xml.h"
 #include "tools/support/exit_code.h"
 #include "tools/support/number_text.h"
 #include "tools/support/shell_words.h"
 #include "tools/support/suggestion.h"
-#include "tools/views/xml.h"
 
 namespace tools {
 namespace review_page {

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "tools/fuzzing/fuzz_results.h"
-#include "tools/views/json_fields.h"
+#include "tools/reports/text/json_fields.h"
 
 namespace tools {
 

@@ -3,9 +3,9 @@
 
 #include <string_view>
 #include "absl/status/statusor.h"
-#include "tools/applicability/rule_coverage.h"
+#include "tools/binding/applicability/rule_coverage.h"
 #include "tools/fuzzing/fuzz.pb.h"
-#include "tools/verdicts/demand_totals.h"
+#include "tools/running/verdicts/demand_totals.h"
 
 namespace tools {
 

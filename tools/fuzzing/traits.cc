@@ -4,7 +4,7 @@
 #include <cmath>
 #include <set>
 
-#include "tools/experiments/parameter_coverage.h"
+#include "tools/running/parameter_coverage.h"
 
 namespace tools {
 

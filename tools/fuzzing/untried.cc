@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace tools {
 

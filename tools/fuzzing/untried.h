@@ -6,7 +6,7 @@
 #include <string>
 #include <vector>
 
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace tools {
 

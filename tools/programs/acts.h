@@ -7,8 +7,8 @@
 #include <string>
 #include <variant>
 
+#include "sim/faults/roles.h"
 #include "sim/programs/machine.h"
-#include "sim/roles.h"
 
 namespace tools::programs {
 

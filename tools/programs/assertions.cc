@@ -5,7 +5,7 @@
 #include <optional>
 
 #include "absl/strings/str_cat.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 #include "tools/programs/console.h"
 
 namespace tools::programs {

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <utility>
 
-#include "sim/assertion_counts.h"
+#include "sim/results/assertion_counts.h"
 #include "tools/programs/behaviour.h"
 
 namespace tools::programs {

@@ -14,9 +14,9 @@
 #include "protocols/core/details.h"
 #include "protocols/core/env.h"
 #include "sim/programs/machine.h"
+#include "tools/findings/log_lines.h"
 #include "tools/programs/acts.h"
 #include "tools/programs/components.h"
-#include "tools/programs/log_lines.h"
 #include "tools/programs/messages.h"
 #include "tools/programs/wire/place.h"
 

@@ -7,9 +7,9 @@
 
 #include "sim/liveness/time_bounds.h"
 #include "sim/programs/report.h"
+#include "sim/results/service_levels.h"
 #include "sim/run.h"
-#include "sim/service_levels.h"
-#include "tools/applicability/exclusions.h"
+#include "tools/binding/applicability/exclusions.h"
 #include "tools/binding/audit.h"
 #include "tools/binding/bound.h"
 #include "tools/binding/observer.h"

@@ -5,7 +5,7 @@
 
 namespace tools::programs {
 
-// The part of the catalog's entry that describes a single run. tools/seam/programs.cc adds the rest.
+// The part of the catalog's entry that describes a single run. tools/programs/entry.cc adds the rest.
 Protocol DescribePrograms();
 
 }  // namespace tools::programs

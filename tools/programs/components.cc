@@ -9,7 +9,7 @@
 #include <utility>
 
 #include "absl/strings/match.h"
-#include "scenarios/roots/cache.h"
+#include "scenarios/format/programs/roots/cache.h"
 
 namespace tools::programs {
 namespace components {

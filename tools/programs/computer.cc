@@ -8,10 +8,10 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "sim/digest.h"
-#include "sim/engine.h"
+#include "sim/engine/engine.h"
 #include "sim/programs/capture.h"
 #include "sim/programs/report.h"
+#include "sim/results/digest.h"
 #include "tools/programs/facts/fact_rules.h"
 #include "tools/programs/s3/server.h"
 

@@ -10,7 +10,7 @@
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/types.h"
-#include "tools/programs/log_lines.h"
+#include "tools/findings/log_lines.h"
 
 namespace tools::programs {
 

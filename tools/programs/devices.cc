@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/check.h"
-#include "sim/engine.h"
+#include "sim/engine/engine.h"
 #include "sim/programs/capture.h"
 #include "tools/programs/computer.h"
 

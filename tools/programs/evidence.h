@@ -16,9 +16,9 @@
 
 #include "protocols/core/facts/workload_facts.h"
 #include "protocols/core/types.h"
+#include "sim/engine/workload.h"
 #include "sim/plan.h"
 #include "sim/programs/report.h"
-#include "sim/workload.h"
 
 namespace tools::programs {
 

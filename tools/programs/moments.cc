@@ -4,8 +4,8 @@
 #include <algorithm>
 
 #include "protocols/core/fingerprint.h"
-#include "sim/engine.h"
-#include "sim/pattern.h"
+#include "sim/engine/engine.h"
+#include "sim/faults/pattern.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {

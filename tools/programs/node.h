@@ -1,4 +1,4 @@
-// Node: the engine's one node type for programs (sim/machine_node.h).
+// Node: the engine's one node type for programs (sim/engine/machine_node.h).
 //
 // The engine resets a node at each crash, but a machine keeps its disk. So the node only passes its events to a
 // Computer, which lasts for the whole run. Its fields are copies for the trail and the viewer.
@@ -11,9 +11,9 @@
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/env.h"
-#include "sim/machine_node.h"
-#include "sim/roles.h"
-#include "sim/workload.h"
+#include "sim/engine/machine_node.h"
+#include "sim/engine/workload.h"
+#include "sim/faults/roles.h"
 #include "tools/programs/messages.h"
 
 namespace tools::programs {

@@ -11,8 +11,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "sim/engine.h"
-#include "sim/fault.h"
+#include "sim/engine/engine.h"
+#include "sim/faults/fault.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {

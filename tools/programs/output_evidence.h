@@ -14,7 +14,7 @@
 
 #include "protocols/core/types.h"
 #include "sim/programs/hardware.h"
-#include "tools/programs/log_lines.h"
+#include "tools/findings/log_lines.h"
 
 namespace tools::programs {
 

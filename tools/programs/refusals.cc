@@ -7,12 +7,12 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "sim/fault.h"
-#include "sim/pattern.h"
+#include "sim/faults/fault.h"
+#include "sim/faults/pattern.h"
+#include "sim/faults/targets.h"
 #include "sim/programs/facts.h"
 #include "sim/programs/moment.h"
 #include "sim/programs/plan.h"
-#include "sim/targets.h"
 #include "tools/programs/messages.h"
 
 namespace tools::programs {

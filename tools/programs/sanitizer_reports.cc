@@ -6,7 +6,7 @@
 #include "absl/strings/ascii.h"
 #include "absl/strings/match.h"
 #include "absl/strings/str_join.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "tools/programs/console.h"
 #include "tools/programs/runners/failed_tests.h"
 

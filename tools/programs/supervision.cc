@@ -11,10 +11,10 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "sim/engine.h"
-#include "sim/fault.h"
+#include "sim/engine/engine.h"
+#include "sim/faults/fault.h"
+#include "sim/faults/pattern.h"
 #include "sim/liveness/time_bounds.h"
-#include "sim/pattern.h"
 #include "sim/programs/capture.h"
 #include "tools/programs/computer.h"
 

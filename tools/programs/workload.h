@@ -10,15 +10,15 @@
 #include "invariants/invariant.h"
 #include "protocols/core/facts/service_facts.h"
 #include "protocols/core/facts/witness_facts.h"
-#include "sim/machine_node.h"
+#include "sim/engine/machine_node.h"
+#include "sim/engine/workload.h"
 #include "sim/programs/plan.h"
-#include "sim/workload.h"
 #include "tools/binding/catalog.h"
+#include "tools/binding/workloads/promises.h"
+#include "tools/binding/workloads/workload_driver.h"
 #include "tools/programs/behaviour.h"
 #include "tools/programs/evidence.h"
 #include "tools/programs/wire/recorder.h"
-#include "tools/workloads/promises.h"
-#include "tools/workloads/workload_driver.h"
 
 namespace tools {
 class TraceAudit;

@@ -5,13 +5,13 @@
 #include <optional>
 #include <utility>
 
-#include "tools/experiments/experiment.h"
+#include "tools/findings/shrinking/reduce.h"
+#include "tools/findings/shrinking/shrinker.h"
 #include "tools/properties/campaign.h"
 #include "tools/properties/saved_run.h"
-#include "tools/shrinking/reduce.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/running/experiment.h"
+#include "tools/running/verdicts/verdict.h"
 #include "tools/support/build_info.h"
-#include "tools/verdicts/verdict.h"
 
 namespace tools {
 namespace {

@@ -9,17 +9,17 @@
 #include "absl/strings/str_cat.h"
 #include "protocols/core/fingerprint.h"
 #include "scenarios/format/stored_search.h"
-#include "tools/explaining/explanation.h"
 #include "tools/findings/repeated_search.h"
+#include "tools/findings/shrinking/finding.h"
+#include "tools/findings/shrinking/shrinker.h"
 #include "tools/properties/campaign.h"
 #include "tools/properties/drawn_run.h"
 #include "tools/properties/saved_run.h"
-#include "tools/shrinking/finding.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/reports/explaining/explanation.h"
+#include "tools/reports/text/explain_text.h"
+#include "tools/running/verdicts/verdict.h"
 #include "tools/support/build_info.h"
 #include "tools/support/shell_words.h"
-#include "tools/verdicts/verdict.h"
-#include "tools/views/explain_text.h"
 
 namespace tools::property_tests {
 namespace failure {

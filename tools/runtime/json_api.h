@@ -2,13 +2,13 @@
 //
 // An API has `Translate`, which returns either the response or a call of the node. It may also have `Start(starts)`
 // and `Observe(fact)`, and the static `SetDefaults(config)`, `WhyInvalid(config)`, `PutOffCheckpoints(config)` and
-// `JoinsEqual(node, id, request, env)`. tools/node/trace_api.h shows most of them.
+// `JoinsEqual(node, id, request, env)`. tools/runtime/node/trace_api.h shows most of them.
 #pragma once
 
 #include <string>
 #include <variant>
 
-#include "protocols/core/saved_text.h"
+#include "protocols/core/support/saved_text.h"
 #include "tools/runtime/client_slots.h"
 #include "tools/runtime/http.h"
 #include "tools/runtime/value_json.h"

@@ -14,8 +14,8 @@
 
 #include "absl/strings/escaping.h"
 #include "protocols/core/parameter_fields.h"
+#include "protocols/core/support/json.h"
 #include "protocols/core/wire.h"
-#include "protocols/tracing/json.h"
 
 namespace tools::runtime {
 

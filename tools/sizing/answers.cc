@@ -4,7 +4,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/collector/tiers/topology.h"
-#include "tools/experiments/in_order.h"
+#include "tools/running/in_order.h"
 #include "tools/sizing/remedies.h"
 #include "tools/sizing/script.h"
 #include "tools/support/exit_code.h"

@@ -1,6 +1,6 @@
 // The answers as one JSON object. docs/development/collector.md lists its names.
+#include "tools/reports/text/json_fields.h"
 #include "tools/sizing/answers_report.h"
-#include "tools/views/json_fields.h"
 
 namespace tools::sizing {
 namespace {

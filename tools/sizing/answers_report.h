@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "tools/import/import.h"
+#include "tools/inputs/collector_config/import.h"
+#include "tools/reports/text/terminal.h"
 #include "tools/sizing/answers.h"
-#include "tools/views/terminal.h"
 
 namespace tools::sizing {
 

@@ -5,9 +5,9 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
+#include "tools/reports/text/columns.h"
 #include "tools/sizing/answers_report.h"
 #include "tools/support/number_text.h"
-#include "tools/views/columns.h"
 
 namespace tools::sizing {
 namespace {

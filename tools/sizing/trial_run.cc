@@ -1,5 +1,5 @@
 #include "tools/sizing/trial_run.h"
-#include "sim/service_levels.h"
+#include "sim/results/service_levels.h"
 
 #include <algorithm>
 #include <chrono>
@@ -9,7 +9,7 @@
 
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 #include "tools/support/interrupt.h"
 #include "tools/support/number_text.h"
 

@@ -20,9 +20,9 @@
 
 #include "absl/status/statusor.h"
 #include "scenarios/format/load.h"
-#include "sim/delays.h"
-#include "tools/experiments/seeds.h"
-#include "tools/import/import.h"
+#include "sim/results/delays.h"
+#include "tools/inputs/collector_config/import.h"
+#include "tools/running/seeds.h"
 #include "tools/sizing/gauges.h"
 
 namespace tools::sizing {

@@ -3,7 +3,7 @@
 
 #include <string>
 
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "scenarios/program_name.h"
 
 namespace tools {

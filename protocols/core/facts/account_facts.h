@@ -1,5 +1,5 @@
-// Facts from the account of a run's spans (tools/tallies/span_tally.h). Each is told once, after the run, and only if
-// the scenario states its limit.
+// Facts from the account of a run's spans (tools/binding/tallies/span_tally.h). Each is told once, after the run, and
+// only if the scenario states its limit.
 #pragma once
 
 #include <cstdint>

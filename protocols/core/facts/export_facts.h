@@ -1,7 +1,8 @@
 // An exporter is a caller: these facts show its attempts as a client's writes, so that the same rules judge both.
 //
 // No node announces them. The witness supplies them for applications that export straight to the cluster
-// (tools/witness/export_attempts.h). They are types of their own, since no rule of consistency applies to exports.
+// (tools/binding/witness/export_attempts.h). They are types of their own, since no rule of consistency applies to
+// exports.
 #pragma once
 
 #include <variant>

@@ -1,7 +1,7 @@
 // Promises: guarantees that a protocol states (core::Needs), with the bounds that follow from a run's settings.
 //
 // No node announces them. Each is supplied once, at the start of a run, if the settings allow for it
-// (tools/applicability/guarantees.h). An invariant that names a promise applies only to such runs.
+// (tools/binding/applicability/guarantees.h). An invariant that names a promise applies only to such runs.
 #pragma once
 
 #include <cstdint>

@@ -164,7 +164,7 @@ struct ReportMerged {
 
 // This collector has finished a graceful shutdown before its deadline, and stops now.
 struct CollectorDrained {
-  bool flushes{};                               // false: its configuration drops some spans at every shutdown
+  bool flushes{};  // false: its configuration drops some spans at every shutdown
 };
 // This balancer has chosen a member of the next tier by the trace's id.
 struct TraceRouted {
@@ -174,8 +174,8 @@ struct TraceRouted {
   std::uint32_t member{};
 };
 
-// These two say where a span is inside a collector. They prove nothing: the witness (tools/witness/) keeps its own
-// accounts of them, with the engine's clock and the scenario's settings.
+// These two say where a span is inside a collector. They prove nothing: the witness (tools/binding/witness/) keeps its
+// own accounts of them, with the engine's clock and the scenario's settings.
 struct QueueChanged {
   enum class Change : std::uint8_t {
     kOffered,    // a caller wants a place for a request
@@ -189,8 +189,8 @@ struct QueueChanged {
   std::optional<DiscardReason> failure{};
   std::uint16_t exporter{}, queue{};  // the queues of a hand-over count as one more exporter
   std::uint64_t request{}, spans{}, bytes{};
-  std::uint64_t sequence{};                     // of an attempt
-  core::LocalTime deadline{};                   // of the caller
+  std::uint64_t sequence{};    // of an attempt
+  core::LocalTime deadline{};  // of the caller
 };
 
 struct ProcessorChanged {

@@ -1,5 +1,5 @@
 // Facts of a witness: the engine's observations of an application or a collector, beside its configured limits. No node
-// announces them (tools/witness/). Times are on the node's own clock, and texts live only during the call.
+// announces them (tools/binding/witness/). Times are on the node's own clock, and texts live only during the call.
 #pragma once
 
 #include <cstdint>

@@ -2,7 +2,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "sim/programs/files/state.h"
 
 namespace sim::programs {

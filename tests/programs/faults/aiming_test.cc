@@ -3,7 +3,7 @@
 #include "scenarios/format/seed_file.h"
 #include "sim/programs/plan.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace register_store::aiming {
 namespace {

@@ -1,7 +1,7 @@
 // The assertions that programs write, from the sink to the totals of a campaign.
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/views/assertion_report.h"
+#include "tools/reports/text/assertion_report.h"
 
 namespace register_store {
 namespace {

@@ -5,12 +5,12 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/str_replace.h"
 #include "gmock/gmock.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
-#include "tools/experiments/casting.h"
 #include "tools/findings/trial_end.h"
+#include "tools/running/casting.h"
 
 namespace fixes_test {
 namespace {

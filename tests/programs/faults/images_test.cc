@@ -7,7 +7,7 @@
 
 #include "gmock/gmock.h"
 #include "scenarios/format/file.h"
-#include "scenarios/roots/image.h"
+#include "scenarios/format/programs/roots/image.h"
 
 namespace images_test {
 namespace {

@@ -3,7 +3,7 @@
 #include <set>
 #include <thread>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "tests/programs/faults/register_store.h"
 
 namespace register_store {

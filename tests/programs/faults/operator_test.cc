@@ -4,7 +4,7 @@
 #include "absl/strings/str_cat.h"
 #include "scenarios/format/seed_file.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/experiments/casting.h"
+#include "tools/running/casting.h"
 
 namespace operator_test {
 namespace {

@@ -9,10 +9,10 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/substitute.h"
 #include "invariants/workloads/workload.h"
-#include "sim/promise_counts.h"
+#include "sim/results/promise_counts.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace register_store::promises_test {
 namespace {

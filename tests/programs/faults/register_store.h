@@ -10,10 +10,10 @@
 #include "absl/cleanup/cleanup.h"
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
-#include "scenarios/format/program_trust.h"
+#include "scenarios/format/programs/program_trust.h"
 #include "sim/programs/report.h"
 #include "tests/programs/guests.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace register_store {
 

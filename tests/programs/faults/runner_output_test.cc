@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "gmock/gmock.h"
-#include "tools/programs/runners/awaited_tests.h"
+#include "tools/findings/awaited_tests.h"
 
 namespace runner_output_test {
 namespace {

@@ -2,14 +2,14 @@
 #include <map>
 #include <set>
 
-#include "scenarios/format/program_variables.h"
+#include "scenarios/format/programs/program_variables.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/faults/register_store.h"
-#include "tools/experiments/casting.h"
 #include "tools/findings/symptom.h"
 #include "tools/fuzzing/fuzz.h"
 #include "tools/fuzzing/fuzz_results.h"
 #include "tools/fuzzing/repeat_rates.h"
+#include "tools/running/casting.h"
 
 namespace search_test {
 namespace {

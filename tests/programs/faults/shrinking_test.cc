@@ -2,11 +2,11 @@
 #include <atomic>
 
 #include "tests/programs/faults/register_store.h"
+#include "tools/findings/shrinking/shrinker.h"
 #include "tools/findings/stored_signature.h"
-#include "tools/shrinking/programs/program_trials.h"
-#include "tools/shrinking/programs/script_guesses.h"
-#include "tools/shrinking/shrinker.h"
-#include "tools/views/explain_text.h"
+#include "tools/programs/shrinking/program_trials.h"
+#include "tools/programs/shrinking/script_guesses.h"
+#include "tools/reports/text/explain_text.h"
 
 namespace shrinking_test {
 namespace {

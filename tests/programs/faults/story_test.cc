@@ -4,7 +4,7 @@
 #include "gmock/gmock.h"
 #include "tests/harness/workspace.h"
 #include "tests/programs/guests.h"
-#include "tools/programs/log_lines.h"
+#include "tools/findings/log_lines.h"
 
 namespace story_test {
 namespace {

@@ -15,7 +15,7 @@
 #include "protocols/dissemination/causal_broadcast.h"
 #include "protocols/dissemination/gossip.h"
 #include "protocols/dissemination/virtual_synchrony.h"
-#include "sim/world.h"
+#include "sim/engine/world.h"
 #include "tools/conformance/witness.h"
 
 // The conformance_*_test.cc files instantiate these.

@@ -9,15 +9,15 @@
 
 #include "gmock/gmock.h"
 #include "rapidcheck.h"
-#include "sim/service_levels.h"
+#include "sim/results/service_levels.h"
 #include "tools/bind_backend.h"
-#include "tools/experiments/experiment.h"
-#include "tools/experiments/summary.h"
-#include "tools/explaining/explanation.h"
-#include "tools/explaining/story.h"
 #include "tools/properties/drawn_run.h"
-#include "tools/verdicts/verdict.h"
-#include "tools/views/assertion_report.h"
+#include "tools/reports/explaining/explanation.h"
+#include "tools/reports/explaining/story.h"
+#include "tools/reports/text/assertion_report.h"
+#include "tools/running/experiment.h"
+#include "tools/running/summary.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace tools::backend_test {
 namespace {

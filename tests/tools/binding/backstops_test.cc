@@ -18,8 +18,8 @@
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
-#include "tools/experiments/experiment.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/running/experiment.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace tools::backstops_test {
 namespace {

@@ -7,8 +7,8 @@
 
 #include "gtest/gtest.h"
 #include "tools/bind.h"
-#include "tools/experiments/experiment.h"
-#include "tools/verdicts/verdict.h"
+#include "tools/running/experiment.h"
+#include "tools/running/verdicts/verdict.h"
 
 namespace tools::blocking_test {
 

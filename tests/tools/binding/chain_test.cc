@@ -9,10 +9,10 @@
 #include "gtest/gtest.h"
 #include "tests/tools/binding/chain_node.h"
 #include "tools/bind.h"
-#include "tools/experiments/experiment.h"
-#include "tools/experiments/summary.h"
 #include "tools/properties/drawn_run.h"
-#include "tools/views/report_text.h"
+#include "tools/reports/text/report_text.h"
+#include "tools/running/experiment.h"
+#include "tools/running/summary.h"
 
 namespace tools::chain_test {
 namespace {

@@ -1,5 +1,5 @@
 // The final reads of a workload.
-#include "tools/workloads/final_calls.h"
+#include "tools/binding/workloads/final_calls.h"
 
 #include <chrono>
 #include <functional>

@@ -6,9 +6,9 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "tests/harness/program.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace tools::parameter_limits_test {
 namespace {

@@ -14,8 +14,8 @@
 #include "protocols/core/facts/member_facts.h"
 #include "sim/liveness/disturbances.h"
 #include "sim/liveness/time_bounds.h"
-#include "tools/applicability/exclusions.h"
-#include "tools/experiments/experiment.h"
+#include "tools/binding/applicability/exclusions.h"
+#include "tools/running/experiment.h"
 
 namespace tools::promises_test {
 namespace {

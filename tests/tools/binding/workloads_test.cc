@@ -11,8 +11,8 @@
 #include "protocols/core/client_call.h"
 #include "scenarios/format/load.h"
 #include "tools/bind.h"
-#include "tools/experiments/experiment.h"
-#include "tools/shrinking/shrinker.h"
+#include "tools/findings/shrinking/shrinker.h"
+#include "tools/running/experiment.h"
 
 namespace tools::workloads_test {
 namespace {

@@ -1,5 +1,5 @@
 // The JUnit report for CI systems.
-#include "tools/views/junit.h"
+#include "tools/reports/text/junit.h"
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"

@@ -11,11 +11,11 @@
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/commands/run_command.h"
-#include "tools/experiments/campaign.h"
+#include "tools/reports/text/report_json.h"
+#include "tools/reports/text/report_text.h"
+#include "tools/running/campaign.h"
+#include "tools/running/verdicts/verdict.h"
 #include "tools/support/exit_code.h"
-#include "tools/verdicts/verdict.h"
-#include "tools/views/report_json.h"
-#include "tools/views/report_text.h"
 
 namespace tools::run_test {
 namespace {

@@ -2,8 +2,8 @@
 #include <filesystem>
 
 #include "gtest/gtest.h"
-#include "scenarios/format/placeholders.h"
 #include "scenarios/format/printable.h"
+#include "scenarios/format/programs/placeholders.h"
 #include "tests/harness/workspace.h"
 
 namespace safe_output_test {

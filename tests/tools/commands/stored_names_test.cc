@@ -5,7 +5,7 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/multi_paxos.h"
 #include "protocols/convergence/peer_shuffle.h"
-#include "sim/trigger.h"
+#include "sim/faults/trigger.h"
 #include "tools/fuzzing/corpus.h"
 
 namespace stored_names_test {

@@ -5,7 +5,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/workspace.h"
-#include "tools/pictures/exports.h"
+#include "tools/reports/pictures/exports.h"
 
 namespace user_files_test {
 namespace {

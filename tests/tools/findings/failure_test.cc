@@ -6,8 +6,8 @@
 
 #include "gtest/gtest.h"
 #include "tools/findings/stored_signature.h"
+#include "tools/reports/text/explain_text.h"
 #include "tools/support/significance.h"
-#include "tools/views/explain_text.h"
 
 namespace tools::failure_test {
 namespace {

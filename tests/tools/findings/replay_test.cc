@@ -9,9 +9,9 @@
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
-#include "tools/experiments/difference.h"
+#include "tools/reports/text/replay_text.h"
+#include "tools/running/difference.h"
 #include "tools/support/exit_code.h"
-#include "tools/views/replay_text.h"
 
 namespace tools::replay_test {
 namespace {

@@ -7,7 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "tests/harness/workspace.h"
-#include "tools/experiments/experiment.h"
+#include "tools/running/experiment.h"
 
 namespace night_test {
 namespace {

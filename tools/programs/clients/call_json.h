@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "protocols/core/client_call.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 
 namespace tools::programs {
 

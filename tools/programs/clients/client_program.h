@@ -14,7 +14,7 @@
 #include <string>
 #include <string_view>
 
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 #include "tools/programs/program.h"
 #include "tools/programs/workload.h"
 

@@ -10,9 +10,9 @@
 #include <vector>
 
 #include "invariants/programs/write_ledger.h"
+#include "tools/binding/workloads/final_read_rules.h"
 #include "tools/programs/evidence.h"
 #include "tools/programs/workload.h"
-#include "tools/workloads/final_read_rules.h"
 
 namespace tools::programs {
 

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/params.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "tools/programs/console.h"
 #include "tools/programs/program.h"
 #include "tools/programs/runners/runner_output.h"

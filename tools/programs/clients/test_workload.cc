@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "protocols/core/text.h"
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "tools/programs/own_faults.h"
 #include "tools/programs/program.h"
 #include "tools/programs/runners/failed_tests.h"

@@ -13,9 +13,9 @@
 #include "scenarios/format/file.h"
 #include "sim/programs/plan.h"
 #include "sim/programs/report.h"
-#include "tools/import/yaml.h"
+#include "tools/findings/log_lines.h"
+#include "tools/inputs/collector_config/yaml.h"
 #include "tools/programs/console.h"
-#include "tools/programs/log_lines.h"
 #include "tools/support/number_text.h"
 
 namespace tools::programs {

@@ -7,7 +7,7 @@
 
 #include "sim/plan.h"
 #include "sim/report.h"
-#include "tools/import/running.h"
+#include "tools/inputs/collector_config/running.h"
 #include "tools/programs/collectors/export_link.h"
 
 namespace tools::programs {

@@ -8,6 +8,8 @@
 #include "invariants/pipeline_view.h"
 #include "invariants/span_ledger.h"
 #include "sim/model/physics.h"
+#include "tools/binding/tallies/span_tally.h"
+#include "tools/binding/tallies/span_timer.h"
 #include "tools/programs/collectors/connections.h"
 #include "tools/programs/collectors/pipeline_application.h"
 #include "tools/programs/own_faults.h"
@@ -16,8 +18,6 @@
 #include "tools/programs/services/span_audit.h"
 #include "tools/programs/wire/otlp_http.h"
 #include "tools/programs/workload.h"
-#include "tools/tallies/span_tally.h"
-#include "tools/tallies/span_timer.h"
 
 namespace tools::programs {
 namespace {

@@ -7,7 +7,7 @@
 
 #include "absl/strings/str_join.h"
 #include "protocols/core/text.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "sim/programs/report.h"
 
 namespace tools::programs {

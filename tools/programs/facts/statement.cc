@@ -9,8 +9,8 @@
 #include "absl/container/inlined_vector.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
-#include "protocols/core/nearest.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
+#include "protocols/core/support/nearest.h"
 
 namespace tools::programs {
 namespace statement {

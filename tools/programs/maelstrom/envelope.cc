@@ -8,7 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/fingerprint.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 
 namespace tools::programs::maelstrom {
 namespace {

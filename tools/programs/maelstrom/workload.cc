@@ -18,10 +18,10 @@
 #include "protocols/core/check.h"
 #include "sim/liveness/time_bounds.h"
 #include "sim/programs/report.h"
+#include "tools/binding/workloads/final_read_rules.h"
 #include "tools/programs/maelstrom/member.h"
 #include "tools/programs/maelstrom/services.h"
 #include "tools/programs/maelstrom/spread_meter.h"
-#include "tools/workloads/final_read_rules.h"
 
 namespace tools::programs {
 namespace maelstrom {

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "protocols/core/fingerprint.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 
 namespace tools::programs {
 namespace {

@@ -14,7 +14,7 @@
 #include <string_view>
 #include <vector>
 
-#include "tools/programs/log_lines.h"
+#include "tools/findings/log_lines.h"
 #include "tools/programs/runners/junit_file.h"
 
 namespace tools::programs {

@@ -9,7 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "scenarios/format/printable.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "tools/programs/console.h"
 
 namespace tools::programs {

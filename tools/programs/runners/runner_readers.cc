@@ -12,7 +12,7 @@
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_split.h"
 #include "protocols/core/check.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "tools/programs/runners/failed_tests.h"
 
 namespace tools::programs {

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "absl/strings/match.h"
-#include "tools/programs/runners/awaited_tests.h"
+#include "tools/findings/awaited_tests.h"
 #include "tools/programs/runners/failed_tests.h"
 
 namespace tools::programs {

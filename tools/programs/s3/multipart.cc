@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "absl/strings/escaping.h"
-#include "protocols/core/hex.h"
+#include "protocols/core/support/hex.h"
 #include "tools/programs/s3/digests.h"
 #include "tools/programs/s3/operations.h"
 #include "tools/programs/s3/text.h"

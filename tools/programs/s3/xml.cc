@@ -5,7 +5,7 @@
 #include <pugixml.hpp>
 #include <utility>
 
-#include "protocols/core/utf8.h"
+#include "protocols/core/support/utf8.h"
 #include "tools/programs/s3/text.h"
 
 namespace tools::programs::s3::xml {

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
-#include "sim/pattern.h"
+#include "sim/faults/pattern.h"
 #include "sim/programs/plan.h"
 
 namespace tools::programs::services {

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 #include "sim/plan.h"
 #include "sim/programs/wire_log.h"
 #include "tools/programs/collectors/connections.h"

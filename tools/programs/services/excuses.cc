@@ -4,7 +4,7 @@
 #include <optional>
 #include <set>
 
-#include "sim/fault.h"
+#include "sim/faults/fault.h"
 
 namespace tools::programs::services {
 namespace {

@@ -10,8 +10,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
-#include "sim/fault.h"
-#include "sim/machine_node.h"
+#include "sim/engine/machine_node.h"
+#include "sim/faults/fault.h"
 #include "sim/model/physics.h"
 #include "tools/programs/services/call_facts.h"
 #include "tools/programs/services/url_workload.h"

@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "sim/counts.h"
+#include "sim/results/counts.h"
 #include "tools/programs/services/missing_spans.h"
 
 namespace tools::programs::services {

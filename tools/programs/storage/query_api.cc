@@ -4,8 +4,8 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
-#include "protocols/tracing/files/jaeger.h"
-#include "protocols/tracing/files/tempo.h"
+#include "tools/inputs/traces/jaeger.h"
+#include "tools/inputs/traces/tempo.h"
 #include "tools/programs/console.h"
 
 namespace tools::programs::storage {

@@ -7,15 +7,15 @@
 #include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 #include "sim/liveness/time_bounds.h"
-#include "sim/promise_counts.h"
+#include "sim/results/promise_counts.h"
 #include "tools/binding/readers.h"
 #include "tools/binding/span_account.h"
+#include "tools/binding/tallies/span_tally.h"
+#include "tools/binding/tallies/span_timer.h"
 #include "tools/programs/collectors/pipeline_application.h"
 #include "tools/programs/program.h"
 #include "tools/programs/storage/reading_application.h"
 #include "tools/programs/workload.h"
-#include "tools/tallies/span_tally.h"
-#include "tools/tallies/span_timer.h"
 
 namespace tools::programs {
 namespace storage {

@@ -9,7 +9,7 @@
 #include "absl/strings/escaping.h"
 #include "absl/strings/numbers.h"
 #include "absl/time/time.h"
-#include "protocols/tracing/json.h"
+#include "protocols/core/support/json.h"
 #include "protocols/tracing/otlp.h"
 #include "protocols/tracing/otlp_http.h"
 #include "tools/programs/wire/otlp_grpc.h"
