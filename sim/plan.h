@@ -332,7 +332,7 @@ struct Plan {
   std::vector<FarLink> far_links{};
   std::vector<KeptLink> kept_links{};
 
-  // --- what the protocol declares; its binding fills these ---
+  // --- the protocol's declarations, which its binding fills in ---
   core::Needs needs{};
   std::uint32_t electorate = 0;  // the smallest number of voters at any time; 0: all nodes always vote
   core::Duration patience{};     // the protocol's longest timeout; 0: unknown

@@ -1,5 +1,5 @@
 // The options of one run. The same struct is passed whole from a command down to the engine, and each layer reads the
-// fields that concern it. None of them but the first group changes what happens in the run.
+// fields that concern it. Only the first group changes the course of the run.
 #pragma once
 
 #include <atomic>

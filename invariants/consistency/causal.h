@@ -1,6 +1,6 @@
 // Causal convergence, causal memory and weak causal consistency, checked by the patterns that refute them (Bouajjani,
 // Enea, Guerraoui & Hamza, "On Verifying Causal Consistency", POPL 2017). Written values must be unique.
-// docs/development/consistency.md has the definitions.
+// docs/reference/consistency.md has the definitions.
 //
 // For every read, all three need the writes to its key in its causal past. The last such write of each chain is enough,
 // because the chain's earlier writes precede it in every order considered.

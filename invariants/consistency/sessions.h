@@ -1,6 +1,6 @@
 // Session guarantees as clients can observe them (Terry et al., "Session Guarantees for Weakly
 // Consistent Replicated Data", 1994; as formal models: Viotti & Vukolić, "Consistency in
-// Non-Transactional Distributed Storage Systems", 2016). docs/development/consistency.md has the definitions.
+// Non-Transactional Distributed Storage Systems", 2016). docs/reference/consistency.md has the definitions.
 //
 // Each guarantee defines the writes that a read must see, and an order on some writes. A read that sees more writes has
 // more constraints, so the minimal sets are the easiest to satisfy. The checker takes those sets, orders every visible

@@ -82,7 +82,7 @@ struct Needs {
   Duration probe{}, suspicion{};
   // Undisturbed nodes act at once, and not at their next timeout. They refuse their waiting clients in a new epoch,
   // campaign when told to take over, pass an abort on, and renew their sessions. Checked by the invariants that
-  // docs/development/liveness.md lists under "Prompt nodes".
+  // docs/reference/liveness.md lists under "Prompt nodes".
   bool is_prompt = false;
   // While fewer nodes run, an attempt at a stopped one counts towards an outage. An export is a write.
   NeededNodes write_quorum{}, read_quorum{};

@@ -1,5 +1,5 @@
 // Brute force: the oracle that the checkers are tested against. It applies the definitions of
-// docs/development/consistency.md directly.
+// docs/reference/consistency.md directly.
 //
 // Each of those definitions says that some order of operations or of writes exists. The oracle tries all orders until
 // one fits. It has no memoisation, inference or cycle search, so there is little to get wrong. It is meant for

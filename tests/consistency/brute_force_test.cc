@@ -86,7 +86,7 @@ TEST(Oracle, AllSessionGuaranteesTogetherAreCausalConvergence) {
   EXPECT_GT(violated, 1000);
 }
 
-// Monotonic writes alone, or writes-follow-reads alone: docs/development/consistency.md says why.
+// Monotonic writes alone, or writes-follow-reads alone: docs/reference/consistency.md says why.
 TEST(Oracle, MonotonicWritesOrWritesFollowReadsAloneAllowsReorderedReads) {
   EXPECT_TRUE(HasVisibility(FromNotation("p0: w(x,1) w(x,2) | p1: - r(x)=2 r(x)=1"), {.session_writes = true}));
   EXPECT_TRUE(

@@ -1,4 +1,4 @@
-// Implications between the consistencies, as docs/development/consistency.md lists them.
+// Implications between the consistencies, as docs/reference/consistency.md lists them.
 //
 // They hold by definition, so no checker's verdicts on any history may break one.
 #pragma once

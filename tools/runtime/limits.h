@@ -1,4 +1,4 @@
-// The bounds on a server's requests, frames, connections and queues. docs/development/guarantees.md lists them.
+// The bounds on a server's requests, frames, connections and queues. docs/protocols/running.md lists them.
 #pragma once
 
 #include <algorithm>

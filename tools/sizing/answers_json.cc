@@ -1,4 +1,4 @@
-// The answers as one JSON object. docs/development/collector.md lists its names.
+// The answers as one JSON object. docs/reference/json.md lists its names.
 #include "tools/reports/text/json_fields.h"
 #include "tools/sizing/answers_report.h"
 

@@ -40,7 +40,7 @@ struct Nodes {
   }
 };
 
-// The heap that a collector needs for the spans in its memory. docs/development/collector.md has the measurements.
+// The heap that a collector needs for the spans in its memory. docs/development/collector.md has the method.
 struct MemoryConfig {
   std::uint32_t span_bytes = 180;
   bool measured = true;               // false: a span costs only `span_bytes`

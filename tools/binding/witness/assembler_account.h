@@ -1,4 +1,4 @@
-// AssemblerAccount: the arrivals, fetches and decisions of one assembler (docs/development/collector.md).
+// AssemblerAccount: the arrivals, fetches and decisions of one assembler.
 // AssembledTraces judges each decision. The spans are on disk, so the account outlives the process.
 #pragma once
 

@@ -1,6 +1,6 @@
 // HTTP/1.1 messages (RFC 9112): an incremental reader for one direction of a connection.
 //
-// It listens to users' programs, so it must accept what they accept. Beast 1.74 refuses lines that end with a bare LF
+// It listens to users' programs, so it must be as lenient as they are. Beast 1.74 refuses lines that end with a bare LF
 // (§2.2), and "HTTP/1.1 204" without a further space.
 #pragma once
 

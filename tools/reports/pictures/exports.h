@@ -1,4 +1,4 @@
-// Exports: a run in the formats of other viewers. docs/development/search.md says how each is opened.
+// Exports: a run in the formats of other viewers. docs/guides/finding-bugs.md says how each is opened.
 #pragma once
 
 #include <cstdint>

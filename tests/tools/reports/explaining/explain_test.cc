@@ -1,6 +1,8 @@
 // explain: it shows the events that really happened, in order, and the odds rise towards the violation.
+#include "absl/strings/match.h"
 #include "tools/reports/explaining/explanation.h"
 
+#include <algorithm>
 #include <string>
 
 #include "gmock/gmock.h"
@@ -75,23 +77,23 @@ TEST(Explain, TheOddsRiseTowardsTheViolationAndDoNotDependOnThreads) {
 // Two nodes were elected. The violation's causal past includes the events of both, although neither heard from the
 // other.
 TEST(Explain, IncludesEveryNodeThatTheViolationNames) {
-  Protocol protocol;
-  protocol.name = "made-up";
-  protocol.run = [](const Job&) -> absl::StatusOr<sim::Report> {
-    sim::Report report;
-    report.recording = {"1 0.100000s  n0 announces LeaderElected{t1}", "2 0.200000s  n2 announces LeaderElected{t0}",
-                        "3 0.300000s  n1 announces LeaderElected{t1}"};
-    for (std::uint32_t node : {0, 2, 1}) report.causes.push_back({std::chrono::milliseconds(100), {node}, 0});
-    report.violation = sim::Violation{"election-safety", 3, {}, core::NodeId{1}, "n0 and n1 were both elected in t1"};
-    return report;
-  };
-  Experiment experiment;
-  experiment.protocol = &protocol;
-  const auto told = Explain(experiment, 1, {.runs = 0});
-  ASSERT_TRUE(told.ok()) << told.status().message();
-  ASSERT_EQ(told->steps.size(), 2u);
-  EXPECT_EQ(told->steps.front().event, 1u);
-  EXPECT_EQ(told->steps.back().event, 3u);
+  const Experiment experiment = *Prepare(*Load("volatile_votes", {"run.until=election-safety"}), "");
+  int concurrent = 0;
+  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
+    const auto told = Explain(experiment, seed, {.runs = 0, .all = true});
+    if (!told.ok() || told->report.violation->monitor != "election-safety") continue;
+    const sim::Violation& violation = *told->report.violation;
+    for (const core::NodeId node : NodesOf(violation)) {
+      const auto is_elected = [&](const sim::Entry& entry) {
+        return entry.node == node && absl::StrContains(sim::WordsOf(entry), "LeaderElected");
+      };
+      EXPECT_TRUE(std::ranges::any_of(told->steps, [&](const Step& step) {
+        return std::ranges::any_of(step.entries, is_elected);
+      })) << seed;
+    }
+    concurrent += told->past > sim::CausalPast(told->report.causes, violation.event).size() ? 1 : 0;
+  }
+  EXPECT_GT(concurrent, 0);
 }
 
 TEST(Explain, TheCommandPrintsTextOrJsonAndSetsTheExitCode) {
