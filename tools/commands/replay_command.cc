@@ -421,13 +421,6 @@ int ReplayCommand(const ReplayOptions& options) {
   return ReplaySession(options).Run(*files);
 }
 
-ReplayResult ReplayInTest(const std::string& file) {
-  ReplayOptions options;
-  options.expect = ReplayExpect::kHolds;
-  options.jobs = std::max(1U, std::thread::hardware_concurrency());
-  return ReplaySession(options).RunInTest(file);
-}
-
 void DescribeReplay(Command& command) {
   ReplayOptions& options = command.Runs(&ReplayCommand);
   command.Add("SEEDFILE", options.paths, "seed files, packs, or folders of them").Required();
@@ -475,4 +468,12 @@ void DescribeReplay(Command& command) {
 REGISTER_COMMAND(20, "replay", "Repeat recorded runs and compare the results", DescribeReplay);
 
 }  // namespace
+
+ReplayResult ReplayInTest(const std::string& file) {
+  ReplayOptions options;
+  options.expect = ReplayExpect::kHolds;
+  options.jobs = std::max(1U, std::thread::hardware_concurrency());
+  return ReplaySession(options).RunInTest(file);
+}
+
 }  // namespace tools

@@ -31,7 +31,6 @@ struct TierRecord {
 // No earlier record is needed.
 struct QueuesEmptied {
   static constexpr bool kCheckpoint = true;
-}; }  // NOLINT(google-explicit-constructor)
 };
 // Fires at the earliest deadline of any component.
 struct TierTimer {

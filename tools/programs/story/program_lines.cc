@@ -9,6 +9,7 @@
 #include "absl/strings/str_join.h"
 #include "invariants/invariant.h"
 #include "sim/programs/report.h"
+#include "sim/programs/wire_log.h"
 #include "tools/programs/messages.h"
 #include "tools/programs/story/program_story.h"
 #include "tools/programs/story/replica_states.h"

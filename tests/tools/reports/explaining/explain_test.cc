@@ -14,6 +14,7 @@
 #include "tests/tools/found.h"
 #include "tools/findings/shrinking/shrinker.h"
 #include "tools/reports/text/explain_text.h"
+#include "tools/running/names.h"
 #include "tools/support/exit_code.h"
 
 namespace tools::explain_test {
