@@ -4,7 +4,8 @@ Most of clang-tidy's time goes to shared headers, so the sources of a library ar
 concatenated and not included, because the static analyser and some checks see only the main file. A marker with a known
 finding follows each file, and the file counts as checked only if clang-tidy reports that marker.
 
-Only the files that have changed since the commit in tidy_passed.txt are checked, unless --all is given.
+Only the files that have changed since the commit in tidy_passed.txt are checked, unless --all is given. Moving a
+file, or a header of ours that it includes, is no change.
 
 The output for a unit is cached, for all checkouts. Its key covers the unit's text, every file that it includes, the
 options, the configuration and the version of clang-tidy.
@@ -34,6 +35,7 @@ FLAGS = ["-std=c++20", "-w", "-ferror-limit=0", "-Xclang", "-analyzer-config", "
 # With its heap in huge pages, clang-tidy takes a tenth less time.
 ENVIRONMENT = {"GLIBC_TUNABLES": f"glibc.malloc.hugetlb=1:glibc.malloc.top_pad={64 << 20}", **os.environ}
 DIAGNOSTIC = re.compile(r"^(.+?):(\d+):\d+: (warning|error): (.*)$", re.MULTILINE)
+INCLUDES = re.compile(r'^#include ".*\n', re.MULTILINE)
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache", "faultline-tidy")
 PASSED = Path("tests/lint/tidy_passed.txt")
 UNIT = "unit.cc"
@@ -160,15 +162,24 @@ def unused_using_declarations(path: str) -> set[Finding]:
             if (match := re.fullmatch(r"using [a-z0-9_:]*::(\w+);", line)) and words.count(match[1]) == 1}
 
 
+def git_words(*arguments: str) -> list[str]:
+    return subprocess.check_output(["git", *arguments], text=True).split("\0")[:-1]
+
+
 def changed_files() -> set[str] | None:
     """Returns None if every file must be checked: git cannot read the recorded commit, or the checks have changed."""
     commit = PASSED.read_text().split()[-1]
     if new_code.git_object(commit) is None:
         return None
-    commands = [["diff", "-z", "--name-only", "--relative", commit],
-                ["ls-files", "-z", "--others", "--exclude-standard"]]
-    changed = {name for words in commands
-               for name in subprocess.check_output(["git", *words], text=True).split("\0")}
+    status = iter(git_words("diff", "-z", "--name-status", "--find-renames", "--relative", commit))
+    changed = set(git_words("ls-files", "-z", "--others", "--exclude-standard"))
+    for kind in status:
+        before = next(status)
+        path = next(status) if kind.startswith("R") else before
+        is_edited_source = kind[0] in "MR" and path.endswith(new_code.SUFFIXES["c++"])
+        if not is_edited_source or (INCLUDES.sub("", new_code.git_object(f"{commit}:./{before}") or "")
+                                    != INCLUDES.sub("", Path(path).read_text())):
+            changed.add(path)
     return None if ".clang-tidy" in changed else changed
 
 
