@@ -4,8 +4,7 @@ cmake_minimum_required(VERSION 3.25)
 list(GET ROOTS 0 source)
 set(wanted invariants/examples.h invariants/invariant.h tools/bind.h tools/bind_backend.h tools/conformance/suite.h
   tools/rapidcheck.h tools/runtime/driver.h tools/runtime/json_api.h)  # faultline_server includes the last two
-file(GLOB found RELATIVE ${source} ${source}/protocols/core/*.h ${source}/protocols/core/facts/*.h
-  ${source}/protocols/foreign/*.h)
+file(GLOB found RELATIVE ${source} ${source}/protocols/core/facts/*.h ${source}/protocols/foreign/*.h)
 list(APPEND wanted ${found})
 
 cmake_path(ABSOLUTE_PATH TO BASE_DIRECTORY "${CMAKE_INSTALL_PREFIX}")
