@@ -118,6 +118,7 @@ if(FAULTLINE_UNITY)
     set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()
+  # The readers of traces need -O2, at which GCC 12 crashes on the precompiled header.
   set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_traces_cxx.cxx
-    PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
+    PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
 endif()
