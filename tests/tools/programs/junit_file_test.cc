@@ -52,6 +52,18 @@ TEST(JUnitFile, EachCaseGetsANameOfItsOwn) {
   EXPECT_EQ(names, "cart > empty > works;cart > C.twice;C.once retried;shop > C.twice;C.again retried;C.again (2);");
 }
 
+TEST(JUnitFile, NeedNotBeWellFormed) {
+  const std::string failure = "<testcase name='b'><failure/></testcase></testsuite>";
+  EXPECT_EQ(Cases(std::string("<testsuite><testcase name='a'>") + '\0' + "</testcase>" + failure), "a;b failed ;");
+  EXPECT_EQ(Cases("<testsuite><testcase name='a'>at <anonymous></testcase>" + failure), "a;b failed ;");
+  EXPECT_EQ(Cases("<testsuite>" + failure + "1 < 2 <ok>"), "b failed ;");
+}
+
+TEST(JUnitFile, ReadsAppendedReports) {
+  const std::string head = "<?xml version='1.0'?><testsuite><testcase name=";
+  EXPECT_EQ(Cases(head + "'a'/></testsuite>\n" + head + "'b'><failure/></testcase></testsuite>"), "a;b failed ;");
+}
+
 TEST(JUnitFile, AnotherOrAnUnfinishedFileIsNone) {
   EXPECT_EQ(Cases("<project><testsuite/></project>"), "none");
   const std::string whole = kFile;

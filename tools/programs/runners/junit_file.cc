@@ -1,12 +1,14 @@
+// Runners write files that are not well-formed: Node.js 20 leaves a NUL in a name, and others leave "<" in a stack.
+// pugixml 1.13 stops there, and a later failure would pass unseen. So this file looks only for the tags that it knows.
 #include "tools/programs/runners/junit_file.h"
 
 #include <algorithm>
 #include <cstdint>
 #include <map>
-#include <pugixml.hpp>
 #include <set>
 #include <utility>
 
+#include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "sim/programs/capture.h"
 #include "tools/programs/console.h"
@@ -16,51 +18,84 @@ namespace tools::programs {
 namespace junit_file {
 namespace {
 
+constexpr std::string_view kBlanks = " \t\r\n";
 constexpr std::uint64_t kLargestFile = 64 << 20;
-constexpr std::size_t kDeepest = 100;
 
-std::string TextOf(pugi::xml_node element, const char* attribute) {
-  return Excerpt(absl::StrReplaceAll(element.attribute(attribute).value(), {{"\n", " "}}), kLongestRemark);
+// A tag of XML 1.0, §3.1. The name of an end tag begins with a slash.
+struct Tag {
+  std::string_view name{};
+  std::map<std::string_view, std::string_view> attributes{};
+  bool is_empty = false;  // <a/>
+
+  [[nodiscard]] std::string Text(std::string_view attribute) const {
+    const auto found = attributes.find(attribute);
+    if (found == attributes.end()) return "";
+    return Excerpt(absl::StrReplaceAll(std::string(found->second), {{"&lt;", "<"},
+                                                                    {"&gt;", ">"},
+                                                                    {"&quot;", "\""},
+                                                                    {"&apos;", "'"},
+                                                                    {"&amp;", "&"},
+                                                                    {"&#10;", " "},
+                                                                    {"\n", " "}}),
+                   kLongestRemark);
+  }
+};
+
+std::string_view TakeBefore(std::size_t end, std::string_view& text) {
+  const std::string_view taken = text.substr(0, end);
+  text.remove_prefix(taken.size());
+  return taken;
 }
 
-bool IsSuite(std::string_view name) { return name == "testsuites" || name == "testsuite"; }
+void SkipPast(std::string_view mark, std::string_view& text) {
+  TakeBefore(text.find(mark), text);
+  TakeBefore(mark.size(), text);
+}
+
+// The text follows the tag's "<". Nothing: the tag is malformed.
+std::optional<Tag> TakeTag(std::string_view& text) {
+  Tag tag{TakeBefore(text.find_first_of(" \t\r\n/>", 1), text)};
+  while (true) {
+    TakeBefore(text.find_first_not_of(kBlanks), text);
+    tag.is_empty = text.starts_with("/>");
+    if (tag.is_empty || text.starts_with('>')) return tag;
+    const std::string_view name = TakeBefore(text.find_first_of(" \t\r\n="), text);
+    TakeBefore(text.find_first_not_of(" \t\r\n="), text);
+    const std::string_view quote = TakeBefore(1, text);
+    if (quote != "\"" && quote != "'") return std::nullopt;
+    tag.attributes[name] = TakeBefore(text.find(quote), text);
+    TakeBefore(1, text);
+  }
+}
+
+// Skips text, comments, sections of character data and declarations.
+std::optional<Tag> TakeNextTag(std::string_view& text) {
+  for (SkipPast("<", text); text.starts_with('!') || text.starts_with('?'); SkipPast("<", text))
+    SkipPast(text.starts_with("!--") ? "-->" : text.starts_with("![CDATA[") ? "]]>" : ">", text);
+  return TakeTag(text);
+}
 
 // CTest repeats the name as the class, and Node.js gives every test the class "test".
-JUnitCase CaseOf(pugi::xml_node element, const std::string& suites) {
-  const std::string name = TextOf(element, "name"), group = TextOf(element, "classname");
-  const std::string status = TextOf(element, "status");
+JUnitCase CaseOf(const Tag& tag, const std::vector<std::string>& suites) {
+  const std::string name = tag.Text("name"), group = tag.Text("classname"), status = tag.Text("status");
   return {.name = group.empty() || group == name || group == "test" ? name : group + "." + name,
           .is_skipped = status == "disabled" || status == "notrun",
-          .suites = Excerpt(suites, kLongestRemark),
+          .suites = Excerpt(absl::StrJoin(suites, ""), kLongestRemark),
           .has_class = !group.empty() && group != "test"};
 }
 
-void ReadResults(pugi::xml_node element, JUnitCase& one) {
-  bool may_fail = false;
-  for (const pugi::xml_node result : element) {
-    const std::string_view name = result.name();
-    const bool is_flaky = name == "flakyFailure" || name == "flakyError";
-    if (name == "skipped") {
-      one.is_skipped = true;
-      may_fail = TextOf(result, "type") == "todo";
-    } else if (is_flaky || name == "failure" || name == "error") {
-      if (!one.has_failed && !one.was_retried) one.message = TextOf(result, "message");
-      (is_flaky ? one.was_retried : one.has_failed) = true;
-    }
-    // Node.js lets a test that is marked "todo" fail, and gives it both children. For others, the failure counts.
-    if (one.has_failed && one.is_skipped) (may_fail ? one.has_failed : one.is_skipped) = false;
+// `tag` lies within the case.
+void ReadResult(const Tag& tag, JUnitCase& one, bool& may_fail) {
+  const bool is_flaky = tag.name == "flakyFailure" || tag.name == "flakyError";
+  if (tag.name == "skipped") {
+    one.is_skipped = true;
+    may_fail = tag.Text("type") == "todo";
+  } else if (is_flaky || tag.name == "failure" || tag.name == "error") {
+    if (!one.has_failed && !one.was_retried) one.message = tag.Text("message");
+    (is_flaky ? one.was_retried : one.has_failed) = true;
   }
-}
-
-// `suites` has the names of those around the element. False: it is nested too deeply.
-bool ReadCases(pugi::xml_node element, std::string suites, std::size_t depth, std::vector<JUnitCase>& cases) {
-  const std::string_view name = element.name();
-  if (name == "testcase") ReadResults(element, cases.emplace_back(CaseOf(element, suites)));
-  if (const std::string own = name == "testsuite" ? TextOf(element, "name") : ""; !own.empty()) suites += own + " > ";
-  for (const pugi::xml_node child : element) {
-    if (depth == kDeepest || !ReadCases(child, suites, depth + 1, cases)) return false;
-  }
-  return true;
+  // Node.js lets a test that is marked "todo" fail, and gives it both children. For others, the failure counts.
+  if (one.has_failed && one.is_skipped) (may_fail ? one.has_failed : one.is_skipped) = false;
 }
 
 class Finder final : public sim::programs::DiskVisitor {
@@ -110,12 +145,31 @@ class Finder final : public sim::programs::DiskVisitor {
 }  // namespace junit_file
 
 std::optional<std::vector<JUnitCase>> ReadJUnit(std::string_view xml) {
-  pugi::xml_document tree;
+  constexpr std::size_t kMostSuites = 100;
   std::vector<JUnitCase> cases;
-  if (!tree.load_buffer(xml.data(), xml.size()) || !junit_file::IsSuite(tree.document_element().name()) ||
-      !junit_file::ReadCases(tree.document_element(), "", 0, cases))
-    return std::nullopt;
-  return cases;
+  std::vector<std::string> suites;  // that are open
+  bool is_in_case = false, may_fail = false;
+  bool has_report = false;  // a whole one; a script may have appended others
+  while (const std::optional<junit_file::Tag> tag = junit_file::TakeNextTag(xml)) {
+    const std::string_view name = tag->name;
+    if (name == "testsuites" || name == "testsuite") {
+      const std::string own = name == "testsuite" ? tag->Text("name") : "";
+      if (!tag->is_empty) suites.push_back(own.empty() ? "" : own + " > ");
+      if (suites.size() > kMostSuites) return std::nullopt;
+    } else if (suites.empty()) {
+      break;
+    } else if (name == "/testsuites" || name == "/testsuite") {
+      suites.pop_back();
+    } else if (name == "testcase" || name == "/testcase") {
+      if (name == "testcase") cases.push_back(junit_file::CaseOf(*tag, suites));
+      is_in_case = name == "testcase" && !tag->is_empty;
+      may_fail = false;
+    } else if (is_in_case) {
+      junit_file::ReadResult(*tag, cases.back(), may_fail);
+    }
+    has_report = has_report || suites.empty();
+  }
+  return has_report ? std::optional(std::move(cases)) : std::nullopt;
 }
 
 void CompleteNames(std::vector<JUnitCase>& cases) {
