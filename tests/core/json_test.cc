@@ -319,6 +319,7 @@ TEST(Base64, ReadsEitherAlphabetWithOrWithoutPadding) {
   EXPECT_EQ(DecodeBase64("Zm9vYmE="), "fooba");
   EXPECT_EQ(DecodeBase64("+/8="), "\xFB\xFF");
   EXPECT_EQ(DecodeBase64("-_8"), "\xFB\xFF");
+  EXPECT_EQ(DecodeBase64("-/8"), "\xFB\xFF");
   for (const char* text : {"Z", "Zm9vY", "Zm9vYg=", "=", "====", "Zm 9", "Zm9v\n", "Zg==Zg=="}) {
     EXPECT_EQ(DecodeBase64(text), std::nullopt) << text;
   }
