@@ -91,6 +91,7 @@ TEST(ObjectStoreXml, ReadsReferencesAndRejectsMalformedDocuments) {
   const auto root =
       s3::xml::Read("<?xml?><a x='1'><!-- > --><c/><b>&lt;&#233;&#x20AC;&#x1F600;<![CDATA[<&]]></b></a>\n");
   EXPECT_EQ(root.value().TextOf("b"), "<é€😀<&");
+  EXPECT_EQ(s3::xml::Read(std::string("<a>b\0c</a>", 10)).value().text, std::string("b\0c", 3));
   for (const char* bad : {"", "<a>", "</a>", "<a></b>", "<a/><a/>", "<a>&x;</a>", "<a>&#x110000;</a>", "<a></a",
                           "<!DOCTYPE a><a/>", "<a><a><a><a><a><a><a><a><a/></a></a></a></a></a></a></a></a>"})
     EXPECT_FALSE(s3::xml::Read(bad)) << bad;

@@ -44,6 +44,9 @@ class Server final : public PlayedProcess {
       throw Misconfigured("cannot serve a program that speaks TLS; give it the endpoint http://s3:9000");
     client.has_spoken = client.has_spoken || !client.input.empty();
     while (const std::optional<http::Message> request = client.reader.Read(client.input)) {
+      // boto3 waits for this even without a body, or else misreads its connection's next response.
+      if (request->body.empty() && request->Lists("expect", "100-continue"))
+        endpoint_->Write(connection, http::kContinue);
       endpoint_->Write(connection, ResponseTo(*request));
       if (request->closes) return false;
     }

@@ -5,6 +5,7 @@
 #include <pugixml.hpp>
 #include <utility>
 
+#include "absl/strings/str_replace.h"
 #include "protocols/core/support/utf8.h"
 #include "tools/programs/s3/text.h"
 
@@ -59,10 +60,11 @@ std::string_view Element::TextOf(std::string_view child) const {
 
 std::optional<Element> Read(std::string_view document) {
   constexpr unsigned kOptions = pugi::parse_cdata | pugi::parse_ws_pcdata | pugi::parse_doctype;
+  if (document.size() > kMostBytes || !Trim(document).ends_with('>')) return std::nullopt;
+  // boto3 leaves a NUL in a key, which would end the document.
+  const std::string text = absl::StrReplaceAll(std::string(document), {{std::string(1, '\0'), "&#0;"}});
   pugi::xml_document tree;
-  if (document.size() > kMostBytes || !Trim(document).ends_with('>') ||
-      !tree.load_buffer(document.data(), document.size(), kOptions, pugi::encoding_utf8))
-    return std::nullopt;
+  if (!tree.load_buffer(text.data(), text.size(), kOptions, pugi::encoding_utf8)) return std::nullopt;
   Element top;
   std::size_t room = kMostElements;
   if (!Copy(tree, 0, room, top) || top.children.size() != 1) return std::nullopt;

@@ -10,6 +10,7 @@ import hashlib
 import io
 import os
 import sys
+import time
 import unittest
 import urllib.request
 
@@ -105,6 +106,12 @@ class Store(unittest.TestCase):
         self.fails(404, "NoSuchKey", s3.get_object, **self.at)
         self.fails(404, "404", s3.head_object, **self.at)
         self.fails(400, "KeyTooLongError", s3.put_object, Bucket=self.bucket, Key="k" * 1025)
+
+    def test_empty_object(self):
+        s3.put_object(Bucket=self.bucket, Key="folder/", Body=b"")
+        began = time.monotonic()
+        s3.put_object(**self.at, Body=b"abc")
+        self.assertLess(time.monotonic() - began, 5)
 
     def test_ranges_and_conditions(self):
         tag = s3.put_object(**self.at, Body=b"0123456789")["ETag"]
