@@ -136,8 +136,8 @@ class Seams(Tree):
         self.expect(self.command, 1, *(f"history.cc:{line + 1}: .*add the file" for line in range(len(cases))))
 
     def test_a_needless_entry_is_rejected(self) -> None:
-        self.write("tools/programs/entry.cc", "")
-        self.expect(self.command, 1, "tools/programs/entry.cc: no longer needed")
+        self.write("tools/binding/seam.h", "")
+        self.expect(self.command, 1, "tools/binding/seam.h: no longer needed")
 
 
 class Runner(Tree):

@@ -27,8 +27,8 @@ struct Fleet {
   std::vector<std::string> merge;  // further options of the merge
   std::string sightings;           // the file that one of them names; empty: none
   std::string image;
-  std::string claim;  // Kubernetes: the volume of the corpora
-  std::string setup;  // GitHub: a shell command
+  std::string claim;                                   // Kubernetes: the volume of the corpora
+  std::string setup;                                   // GitHub: a shell command
   std::optional<std::chrono::nanoseconds> duration{};  // `--for`
   // Some scenario runs whole programs. The default seccomp profile of containers refuses their `personality` call.
   bool runs_programs = false;
