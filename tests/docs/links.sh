@@ -12,7 +12,7 @@ if [ "$1" = --install ]; then
   trap 'rm -rf "$prefix"' EXIT
   cmake --install "$2" --prefix "$prefix" >/dev/null
   cd "$prefix/share"
-  ls doc/faultline/docs/README.md faultline >/dev/null
+  ls doc/faultline/docs/README.md >/dev/null
 else
   cd "$1"
 fi

@@ -54,7 +54,6 @@ fails 'no pages' links "$tree/tools"
 accepts links ./docs/README.md '[a](../tools/a.h)'
 cat >"$work/cmake_install.cmake" <<END
 file(INSTALL "$tree/docs" DESTINATION "\${CMAKE_INSTALL_PREFIX}/share/doc/faultline")
-file(MAKE_DIRECTORY "\${CMAKE_INSTALL_PREFIX}/share/faultline")
 END
 fails 'dead link: ../tools/a.h' links --install "$work"
 

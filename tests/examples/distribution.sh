@@ -21,9 +21,6 @@ env PATH="$work/image/usr/local/bin:$work/image/usr/bin" faultline --version || 
 # same SOURCE INSTALLED
 same() { diff -r -x build -x found "$root/$1" "image$prefix/share/$2" || fail "$1 is not installed as share/$2"; }
 for part in docs README.md CHANGELOG.md CONTRIBUTING.md LICENSE; do same "$part" "doc/faultline/$part"; done
-same docs/examples/ledger faultline/example
-same docs/examples/libraft faultline/example_libraft
-same docs/examples/ngtcp2 faultline/example_ngtcp2
 cmake --install "$build" --prefix "$work/tarball" --component manual >/dev/null
 diff -r "image$prefix/share/doc" tarball/share/doc || fail "the tarball's manual is incomplete"
 

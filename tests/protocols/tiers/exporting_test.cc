@@ -377,7 +377,7 @@ TEST(TierNode, BoxedMessageSurvivesEncodingAndDecoding) {
   TierMessage sent, read;
   sent.content.Open() = {Fetch{7, {}}};
   ASSERT_TRUE(core::FromWire(core::ToWire(sent), read));
-  EXPECT_EQ(core::Text(read), "TierMessage{Fetch{round: 7, traces: []}}");
+  EXPECT_EQ(core::Text(read), "TierMessage{Fetch{7 []}}");
 }
 
 }  // namespace

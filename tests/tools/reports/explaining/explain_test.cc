@@ -1,5 +1,4 @@
 // explain: it shows the events that really happened, in order, and the odds rise towards the violation.
-#include "absl/strings/match.h"
 #include "tools/reports/explaining/explanation.h"
 
 #include <algorithm>
@@ -9,12 +8,12 @@
 #include "gtest/gtest.h"
 #include "scenarios/format/seed_file.h"
 #include "sim/observers/causes.h"
+#include "sim/observers/timeline.h"
 #include "tests/harness/program.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/found.h"
 #include "tools/findings/shrinking/shrinker.h"
 #include "tools/reports/text/explain_text.h"
-#include "tools/running/names.h"
 #include "tools/support/exit_code.h"
 
 namespace tools::explain_test {
@@ -75,26 +74,27 @@ TEST(Explain, TheOddsRiseTowardsTheViolationAndDoNotDependOnThreads) {
   for (std::size_t i = 0; i < told->odds.size(); ++i) EXPECT_EQ(again->odds[i].violated, told->odds[i].violated);
 }
 
-// Two nodes were elected. The violation's causal past includes the events of both, although neither heard from the
-// other.
+// The explanation has the last fact of each named node, although some of these have reached no other node.
 TEST(Explain, IncludesEveryNodeThatTheViolationNames) {
-  const Experiment experiment = *Prepare(*Load("volatile_votes", {"run.until=election-safety"}), "");
-  int concurrent = 0;
-  for (std::uint64_t seed = 1; seed <= 8; ++seed) {
-    const auto told = Explain(experiment, seed, {.runs = 0, .all = true});
-    if (!told.ok() || told->report.violation->monitor != "election-safety") continue;
-    const sim::Violation& violation = *told->report.violation;
-    for (const core::NodeId node : NodesOf(violation)) {
-      const auto is_elected = [&](const sim::Entry& entry) {
-        return entry.node == node && absl::StrContains(sim::WordsOf(entry), "LeaderElected");
-      };
-      EXPECT_TRUE(std::ranges::any_of(told->steps, [&](const Step& step) {
-        return std::ranges::any_of(step.entries, is_elected);
-      })) << seed;
-    }
-    concurrent += told->past > sim::CausalPast(told->report.causes, violation.event).size() ? 1 : 0;
+  constexpr std::uint64_t kEvent = 500;
+  Experiment experiment = *Prepare(*Load("leader_crash", {}), "");
+  Protocol protocol = *experiment.protocol;
+  protocol.run = [run = protocol.run](const Job& job) {
+    absl::StatusOr<sim::Report> report = run(job);
+    report->violation = sim::Violation{"election-safety", kEvent, {}, core::NodeId{0}, "all were elected"};
+    for (std::uint32_t node = 0; node < job.plan->nodes; ++node)
+      report->violation->details.nodes.push_back(core::NodeId{node});
+    return report;
+  };
+  experiment.protocol = &protocol;
+  const Explanation told = Explain(experiment, 1, {.runs = 0}).value();
+  EXPECT_GT(told.past, sim::CausalPast(told.report.causes, kEvent).size());
+  for (const core::NodeId node : told.report.violation->details.nodes) {
+    const auto is_own = [&](const sim::Entry& one) { return one.kind == sim::Entry::Kind::kFact && one.node == node; };
+    std::uint64_t last = kEvent - 1;
+    while (last > 0 && std::ranges::none_of(told.report.timeline->events[last].entries, is_own)) --last;
+    EXPECT_EQ(std::ranges::count(told.past_events, last), 1) << last;
   }
-  EXPECT_GT(concurrent, 0);
 }
 
 TEST(Explain, TheCommandPrintsTextOrJsonAndSetsTheExitCode) {

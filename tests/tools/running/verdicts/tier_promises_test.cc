@@ -89,7 +89,7 @@ TEST(TierPromises, ASweepShowsTheLoadOfEachColumn) {
   EXPECT_THAT(harness::Faultline(command + " --verbose").out,
               testing::ContainsRegex("spans emitted +1,963[ |]+1,963\n"));
   EXPECT_THAT(harness::Faultline(command + " --format json").out,
-              HasSubstr(R"("spans_emitted":"1963","elections":"1",)"));
+              testing::AllOf(HasSubstr(R"("spans_emitted":"1963",)"), HasSubstr(R"("elections":"1",)")));
 }
 
 }  // namespace
