@@ -1,4 +1,4 @@
-"""Two properties of `sweep`, over generated Collector configurations.
+"""Two properties of `size`, over generated Collector configurations.
 
     collector_configurations.py PROGRAM [CASES [SEED]]
 
@@ -50,11 +50,11 @@ def collector(draw, endpoints):
             "service": {"extensions": ["file_storage"], "pipelines": pipelines}}, shape
 
 
-def sweep(files, options):
+def size(files, options):
     with tempfile.TemporaryDirectory() as folder:
         for name, configuration in files.items():
             Path(folder, name).write_text(json.dumps(configuration, indent=1))
-        command = [PROGRAM, "sweep", *files, "--rate=60", "--seed=1", "--jobs=1", "--ask=steady", "--downtime=2s",
+        command = [PROGRAM, "size", *files, "--rate=60", "--seed=1", "--jobs=1", "--ask=steady", "--downtime=2s",
                    "--format=json", *options]
         result = subprocess.run(command, cwd=folder, capture_output=True, text=True)
     assert result.returncode <= 2, f"{options}\n{json.dumps(files)}\n{result.stderr}"
@@ -98,7 +98,7 @@ def check(draw):
         files = {"agent.yaml": collector(draw, ["gateway:4317", "vendor.example.com:443"][:draw.randint(1, 2)])[0],
                  **files}
     options = list(draw.choice(REQUIREMENTS))
-    report = sweep(files, options)
+    report = size(files, options)
     verdict = report["requirements"][0]["verdict"]
     cures = [answer["cure"] for answer in report["answers"] if "cure" in answer]
     if verdict == "met":
@@ -107,14 +107,14 @@ def check(draw):
             first = next(one for one in alone["service"]["pipelines"].values() if one["receivers"] == ["otlp"])
             alone["service"]["pipelines"] = {"traces": {**first, "exporters": [name]}}
             wanted = ["--lossless=steady"] if shape == "failover" else options
-            result = sweep({**files, "gateway.yaml": alone}, wanted)["requirements"][0]
+            result = size({**files, "gateway.yaml": alone}, wanted)["requirements"][0]
             assert result["verdict"] != "missed", f"{name} alone misses {options}:\n{json.dumps(files)}"
     elif cures and all(cure["complete"] for cure in cures):
         before = json.dumps(files)
         for cure in cures:
             for change in cure["changes"]:
                 write(change, files, options)
-        result = sweep(files, options)["requirements"][0]
+        result = size(files, options)["requirements"][0]
         assert result["verdict"] == "met", f"after the cure {result}: {options}\n{before}\n{cures}"
         verdict = "cured"
     return shape, verdict
