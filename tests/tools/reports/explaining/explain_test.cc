@@ -76,25 +76,32 @@ TEST(Explain, TheOddsRiseTowardsTheViolationAndDoNotDependOnThreads) {
 
 // The explanation has the last fact of each named node, although some of these have reached no other node.
 TEST(Explain, IncludesEveryNodeThatTheViolationNames) {
-  constexpr std::uint64_t kEvent = 500;
-  Experiment experiment = *Prepare(*Load("leader_crash", {}), "");
+  Experiment experiment = *Prepare(*Load("consistency", {}), "");
+  std::uint64_t event = 1000;
   Protocol protocol = *experiment.protocol;
-  protocol.run = [run = protocol.run](const Job& job) {
+  protocol.run = [&event, run = protocol.run](const Job& job) {
     absl::StatusOr<sim::Report> report = run(job);
-    report->violation = sim::Violation{"election-safety", kEvent, {}, core::NodeId{0}, "all were elected"};
+    report->violation = sim::Violation{"election-safety", event, {}, core::NodeId{0}, "all were elected"};
     for (std::uint32_t node = 0; node < job.plan->nodes; ++node)
       report->violation->details.nodes.push_back(core::NodeId{node});
     return report;
   };
   experiment.protocol = &protocol;
-  const Explanation told = Explain(experiment, 1, {.runs = 0}).value();
-  EXPECT_GT(told.past, sim::CausalPast(told.report.causes, kEvent).size());
-  for (const core::NodeId node : told.report.violation->details.nodes) {
-    const auto is_own = [&](const sim::Entry& one) { return one.kind == sim::Entry::Kind::kFact && one.node == node; };
-    std::uint64_t last = kEvent - 1;
-    while (last > 0 && std::ranges::none_of(told.report.timeline->events[last].entries, is_own)) --last;
-    EXPECT_EQ(std::ranges::count(told.past_events, last), 1) << last;
+  int concurrent = 0;
+  for (; event < 1200; event += 10) {
+    const Explanation told = Explain(experiment, 1, {.runs = 0}).value();
+    const std::vector<std::uint64_t> past = sim::CausalPast(told.report.causes, event);
+    for (const core::NodeId node : told.report.violation->details.nodes) {
+      const auto is_own = [&](const sim::Entry& one) {
+        return one.kind == sim::Entry::Kind::kFact && one.node == node;
+      };
+      std::uint64_t last = event - 1;
+      while (last > 1 && std::ranges::none_of(told.report.timeline->events[last].entries, is_own)) --last;
+      EXPECT_EQ(std::ranges::count(told.past_events, last), 1) << event;
+      concurrent += std::ranges::count(past, last) == 0 ? 1 : 0;
+    }
   }
+  EXPECT_GT(concurrent, 0);
 }
 
 TEST(Explain, TheCommandPrintsTextOrJsonAndSetsTheExitCode) {
