@@ -16,7 +16,7 @@ miss() {
 # Creates a protocol of four lines, a conversation, a scenario and a valid patch.
 fresh_tree() {
   rm -rf "$tree"
-  mkdir -p "$tree/protocols/consensus" "$tree/sim" "$tree/scenarios" "$tree/tests/mutants/echo" "$tree/tests/testdata/echo"
+  mkdir -p "$tree/protocols/consensus" "$tree/sim/engine" "$tree/scenarios" "$tree/tests/mutants/echo" "$tree/tests/testdata/echo"
   mkdir "$tree/tests/mutants/scenarios"
   printf 'Listen();\nThink();\nAnswer();\nSleep();\n' >"$tree/protocols/consensus/echo.h"
   cp "$tree/protocols/consensus/echo.h" "$tree/sim/engine/world.h"

@@ -1,5 +1,5 @@
-// Runners write files that are not well-formed: Node.js 20 leaves a NUL in a name, and others leave "<" in a stack.
-// pugixml 1.13 stops there, and a later failure would pass unseen. So this file looks only for the tags that it knows.
+// A runner's file need not be well-formed: Node.js 20 leaves a NUL in a name. pugixml 1.13 stops there, or at a bare
+// "<", and a later failure would pass unseen. So this file looks only for the tags that it knows.
 #include "tools/programs/runners/junit_file.h"
 
 #include <algorithm>
