@@ -75,6 +75,10 @@ std::optional<std::uint64_t> ParseTimestamp(const std::string& text) {
       !absl::ParseTime(absl::RFC3339_full, text, &time, nullptr) ||
       time >= absl::FromUnixNanos(std::numeric_limits<std::int64_t>::max()))
     return std::nullopt;
+  if (const std::size_t leap = text.find(":60."); leap != std::string::npos) {  // Abseil drops this fraction
+    std::string_view fraction = std::string_view(text).substr(leap + 3);
+    time += absl::Nanoseconds(TakeFraction(fraction));
+  }
   return absl::ToUnixNanos(std::max(time, absl::UnixEpoch()));
 }
 

@@ -9,6 +9,7 @@
 
 #include "absl/strings/escaping.h"
 #include "absl/strings/str_replace.h"
+#include "protocols/tracing/trace_reader.h"
 #include "tools/inputs/traces/inspected.h"
 
 namespace tracing::trace_text_test {
@@ -99,6 +100,10 @@ TEST(TraceText, IdsAreInHexadecimalDigitsOrInBase64) {
   EXPECT_THAT(ids, ElementsAre("5a01c3e7f9b2d486", "5a01c3e7f9b2d486", "5a01"));
   EXPECT_THAT(Read(R"({"batches":[{"scopeSpans":[{"spans":[{"spanId":"WgHD5w=="}]}]}]})"),
               ElementsAre(HasSubstr("spans[0].spanId: want an id of hexadecimal digits")));
+}
+
+TEST(TraceText, ALeapSecondKeepsItsFraction) {
+  EXPECT_EQ(TraceReader(R"("1970-01-01T00:00:60.25Z")", "t").ReadTimestamp(), 60'250'000'000U);
 }
 
 TEST(TraceText, ValidatesTimestampsInConsoleOutput) {
