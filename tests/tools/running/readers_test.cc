@@ -3,6 +3,7 @@
 
 #include "gmock/gmock.h"
 #include "tests/harness/program.h"
+#include "tests/harness/temporary_folder.h"
 
 namespace readers_test {
 namespace {
@@ -124,7 +125,8 @@ TEST(Readers, AGracefulStopOfTheRingIsNoCrash) {
 }
 
 TEST(Readers, ALapseConfirmsNoFix) {
-  const std::string seed = testing::TempDir() + "lapse.seed";
+  const harness::TemporaryFolder folder;
+  const std::string seed = folder.Path("lapse.seed");
   Said(1, std::string(kAllCrash) + "--set traces.generated.spans_per_second=5 --seed 1 --save " + seed);
   const std::string replay = "replay " + seed + " --expect holds --set ";
   EXPECT_THAT(Said(2, replay + "traces.readers.crashes=0"), HasSubstr("UNDECIDED"));
