@@ -220,7 +220,7 @@ foreach(part faultline_tools faultline_bindings faultline_main)
 endforeach()
 
 # If several objects define a function, the linker takes the first definition. So the most optimised objects come first.
-add_executable(faultline $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
+add_executable(faultline $<TARGET_OBJECTS:faultline_invariants> $<TARGET_OBJECTS:faultline_bindings>
   $<TARGET_OBJECTS:faultline_tools> $<TARGET_OBJECTS:faultline_main>)
 target_link_libraries(faultline PRIVATE faultline_scenarios faultline_protocols faultline_consistency
   faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
@@ -247,7 +247,7 @@ function(faultline_static_program name)
 endfunction()
 if(ABSL_ARCHIVE AND LINUX)
   get_property(OWN_COPIES GLOBAL PROPERTY FAULTLINE_OWN_COPIES)
-  faultline_static_program(faultline_static OBJECTS bindings invariants tools main LIBRARIES ${OWN_COPIES}
+  faultline_static_program(faultline_static OBJECTS invariants bindings tools main LIBRARIES ${OWN_COPIES}
     PARTS scenarios protocols consistency tracer sim core fuzz_proto scenario_proto otlp_proto)
   faultline_static_program(faultline_node_static OBJECTS node_objects LIBRARIES ${OWN_COPIES}
     PARTS runtime protocols core otlp_proto)

@@ -5,6 +5,7 @@
 #include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/boxed_definitions.h"
+#include "protocols/core/facts/paxos_facts.h"
 
 template class core::Boxed<invariants::SpanLedger>;
 template class core::Boxed<invariants::AnswerView>;
@@ -14,6 +15,20 @@ namespace invariants {
 const SpanLedger& LogViews::EmptyLedger() {
   static const SpanLedger kEmpty;
   return kEmpty;
+}
+
+// tests/lint/facts.sh checks that the list has each fact with an overload of Observe.
+LogViews::Observer LogViews::ObserverOf(const char* tag) {
+  using ViewedFact = core::JoinVariants<
+      std::variant<facts::LogRecovered, facts::LogTruncated, facts::EntryAppended, facts::Committed,
+                   facts::CommittedUnsaved, facts::MembershipAdopted, facts::ValueProposed, facts::ValueAccepted,
+                   facts::ValueRecovered, facts::CollectorStarted, facts::SpanCarried, facts::SpanAcknowledged,
+                   facts::SpanStored, facts::TraceDecided, facts::TraceFinalized, facts::ChildStarted,
+                   facts::StoreShared>,
+      LedgerFact, AnswerFact>;
+  return core::HandlerAmong<ViewedFact, LogViews&, core::NodeId, core::TrueTime>(
+      tag,
+      [](const auto& fact, LogViews& logs, core::NodeId node, core::TrueTime now) { logs.Observe(node, fact, now); });
 }
 
 void LogViews::Observe(core::NodeId node, const facts::CollectorStarted& f) {

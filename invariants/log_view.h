@@ -15,6 +15,7 @@
 #include "invariants/slot_view.h"
 #include "invariants/stored_run.h"
 #include "protocols/core/boxed.h"
+#include "protocols/core/erased/fact_handler.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/facts/adapter_facts.h"
 #include "protocols/core/facts/backend_facts.h"
@@ -146,6 +147,10 @@ class LogViews {
       slots_.Observe(node, f);
     }
   }
+
+  // Makes the call of Observe with three arguments, for a fact with this tag. Null: the views ignore that fact.
+  using Observer = core::FactHandler<LogViews&, core::NodeId, core::TrueTime>;
+  static Observer ObserverOf(const char* tag);
 
   // These start to load the memory that Observe will read for the fact.
   void Prefetch(const facts::ChildStarted& f) const;

@@ -1,8 +1,8 @@
-// Selects the invariants that apply to a run, and dispatches facts to them.
+#include "invariants/panel.h"
+
 #include <algorithm>
 #include <tuple>
 
-#include "invariants/invariant.h"
 #include "invariants/ranges.h"
 #include "invariants/span_ledger.h"
 #include "protocols/core/facts/account_facts.h"
@@ -14,8 +14,10 @@
 #include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/facts/workload_facts.h"
 
-namespace invariants::internal {
+namespace invariants {
 namespace {
+
+using internal::kTagsOf;
 
 template <class... F>
 bool IsOf(FactTag tag) {
@@ -71,11 +73,13 @@ struct Selection {
   std::size_t catalogue_size;           // a library that is loaded later may register more
   std::vector<Invariant> invariants{};  // by seat
   std::vector<Route> of_engine{}, of_nodes{}, supplied{};
+  core::List<LogViews::Observer> observers{};  // of the nodes' facts
   std::vector<std::pair<std::string_view, FactTag>> silenced{};
 };
 
 Selection Select(const Announcer& announcer, const std::vector<FactTag>& silent) {
   Selection selection{announcer, silent, Catalogue().size()};
+  for (const FactTag tag : announcer.facts) selection.observers.push_back(LogViews::ObserverOf(tag));
   const auto is_of_type = [&](FactTag tag) { return IsAnnounced(tag, announcer); };
   for (const Invariant& invariant : Catalogue()) {
     const std::unique_ptr<Monitor> monitor = invariant.make();
@@ -123,7 +127,7 @@ const Selection& CachedSelection(const Announcer& announcer, const std::vector<F
 
 }  // namespace
 
-Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : announcer_(announcer), silent_(silent) {
+Panel::Panel(const Announcer& announcer, const std::vector<FactTag>& silent) : announcer_(announcer), silent_(silent) {
   const Selection& selection = CachedSelection(announcer, silent);
   if (selection.invariants.empty()) logs_.IgnoreStamps();
   seats_.reserve(selection.invariants.size());
@@ -131,6 +135,10 @@ Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : a
     seats_.push_back({std::string(invariant.name), invariant.make(), false, (invariant.traits & kBackstop) != 0});
   for (const auto& [fact, seat, handler] : selection.of_engine)
     engine_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
+  observers_ = selection.observers;
+  node_facts_.resize(announcer.facts.size());
+  for (const auto& [fact, seat, handler] : selection.of_nodes)
+    node_facts_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
   supplied_.resize(announcer.supplied.size());
   for (const auto& [fact, seat, handler] : selection.supplied)
     supplied_[fact].push_back({seat, seats_[seat].monitor.get(), handler});
@@ -139,28 +147,26 @@ Seats::Seats(const Announcer& announcer, const std::vector<FactTag>& silent) : a
   }
 }
 
-void Seats::AddSelectedListeners(core::List<Listener>* listeners) const {
-  for (const auto& [fact, seat, handler] : CachedSelection(announcer_, silent_).of_nodes)
-    listeners[fact].push_back({seat, seats_[seat].monitor.get(), handler});
-}
+Panel::~Panel() = default;
 
-Seats::~Seats() = default;
-
-Seats::Seats(const Seats& other)
+Panel::Panel(const Panel& other)
     : logs_(other.logs_),
       now_(other.now_),
       announcer_(other.announcer_),
       silent_(other.silent_),
+      observers_(other.observers_),
       wanted_(other.wanted_) {
   for (const Seat& seat : other.seats_)
     seats_.push_back({seat.name, seat.monitor->Clone(), seat.passed, seat.backstop});
   FindListeners(kTagsOf<facts::Engine>, engine_facts_.data());
+  node_facts_.resize(announcer_.facts.size());
+  FindListeners(announcer_.facts, node_facts_.data());
   supplied_.resize(announcer_.supplied.size());
   FindListeners(announcer_.supplied, supplied_.data());
   for (const Alarm& alarm : other.alarms_) alarms_.push_back({alarm.seat, seats_[alarm.seat].monitor->alarm()});
 }
 
-void Seats::FindListeners(std::span<const FactTag> facts, core::List<Listener>* listeners) const {
+void Panel::FindListeners(std::span<const FactTag> facts, core::List<Listener>* listeners) const {
   for (std::size_t seat = 0; seat < seats_.size(); ++seat) {
     Monitor& monitor = *seats_[seat].monitor;
     for (std::size_t fact = 0; fact < facts.size(); ++fact) {
@@ -170,20 +176,20 @@ void Seats::FindListeners(std::span<const FactTag> facts, core::List<Listener>* 
   }
 }
 
-void Seats::AddObserver(Monitor& observer, std::span<const FactTag> facts, core::List<Listener>* listeners) {
+void Panel::AddObserver(Monitor& observer) {
   const auto add = [&](std::span<const FactTag> tags, core::List<Listener>* to) {
     for (std::size_t fact = 0; fact < tags.size(); ++fact) {
       if (const Monitor::Handler handler = HandlerOfAnnounced(observer, tags[fact]))
         to[fact].push_back({kNone, &observer, handler});
     }
   };
-  add(facts, listeners);
+  add(announcer_.facts, node_facts_.data());
   add(announcer_.supplied, supplied_.data());
   add(kTagsOf<facts::Engine>, engine_facts_.data());
   add(kTagsOf<std::variant<Breach>>, &breach_listeners_);
 }
 
-void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
+void Panel::TellEngineFact(const core::List<Listener>& listeners, core::NodeId node, const facts::Engine& fact) {
   // A run with a ledger always gets here on a crash, because hop-conservation listens to Crashed.
   if (const auto* crashed = std::get_if<facts::Crashed>(&fact)) logs_.Observe(node, *crashed);
   if (const auto* carried = std::get_if<facts::SpanCarried>(&fact)) logs_.Observe(node, *carried);
@@ -195,7 +201,7 @@ void Seats::TellEngineFact(const core::List<Listener>& listeners, core::NodeId n
       fact);
 }
 
-void Seats::TellCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) {
+void Panel::TellCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) {
   const core::List<Listener>& listeners = engine_facts_[facts::Engine(facts::SpanCarried{}).index()];
   if (listeners.empty()) return;
   logs_.ledger().index().Prefetch(spans);
@@ -206,7 +212,7 @@ void Seats::TellCarried(core::NodeId node, std::span<const facts::SpanCarried> s
 }
 
 // An observer must get a Breach just before the fact that caused it.
-bool Seats::TakesRuns(const core::List<Listener>& listeners) {
+bool Panel::TakesRuns(const core::List<Listener>& listeners) {
   while (run_listeners_.size() < listeners.size()) {
     const Listener& next = listeners[run_listeners_.size()];
     const Monitor::Handler handler = next.seat == kNone ? nullptr : next.monitor->HandlerOf(TagOf<StoredRun>());
@@ -217,7 +223,14 @@ bool Seats::TakesRuns(const core::List<Listener>& listeners) {
 }
 
 // Violations are noted in the order that single facts would give.
-void Seats::TellRun(core::NodeId node) {
+const StoredRun* Panel::TellStored(core::NodeId node, std::span<const core::Any> announced) {
+  if (!TakesRuns(node_facts_[announced.front().place()])) return nullptr;
+  run_.spans.clear();
+  for (const core::Any& fact : announced) {
+    const auto* stored = fact.If<facts::SpanStored>();
+    if (stored == nullptr) break;
+    run_.spans.emplace_back().fact = stored;
+  }
   logs_.Number(run_);
   std::vector<std::pair<std::size_t, std::size_t>> broken;
   for (const Listener& listener : run_listeners_) {
@@ -227,9 +240,10 @@ void Seats::TellRun(core::NodeId node) {
   *run_.selected = run_.spans.back().number;
   std::ranges::sort(broken);
   for (const auto& [position, seat] : broken) NoteBroken(seat, node);
+  return &run_;
 }
 
-void Seats::AtEnd() {
+void Panel::AtEnd() {
   for (std::size_t seat = 0; seat < seats_.size(); ++seat) {
     Monitor& monitor = *seats_[seat].monitor;
     for (const Ruling& ruling : monitor.AtEnd(logs_)) {
@@ -238,7 +252,7 @@ void Seats::AtEnd() {
   }
 }
 
-void Seats::PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&)> f) const {
+void Panel::PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&)> f) const {
   for (const Seat& seat : seats_) {
     const std::unique_ptr<Monitor> copy = seat.monitor->demands().end_of_run ? seat.monitor->Clone() : nullptr;
     if (copy) {
@@ -249,7 +263,7 @@ void Seats::PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&
 }
 
 // A violated invariant has nothing more to report.
-void Seats::OnHealth(const facts::Health& health) {
+void Panel::OnHealth(const facts::Health& health) {
   for (const Alarm& alarm : alarms_) {
     Monitor& monitor = *seats_[alarm.seat].monitor;
     if (*alarm.at <= now_ && monitor.HandlerOf(TagOf<facts::Health>())(monitor, facts::kNobody, &health, logs_, now_))
@@ -258,24 +272,24 @@ void Seats::OnHealth(const facts::Health& health) {
   core::EraseIf(alarms_, [&](const Alarm& alarm) { return !seats_[alarm.seat].monitor->violation.empty(); });
 }
 
-void Seats::KeepAlarmOf(std::string_view name) {
+void Panel::KeepAlarmOf(std::string_view name) {
   core::EraseIf(alarms_, [&](const Alarm& alarm) { return seats_[alarm.seat].name != name; });
 }
 
-void Seats::GoOnTo(std::string_view name) {
+void Panel::GoOnTo(std::string_view name) {
   const auto seat = std::find_if(seats_.begin(), seats_.end(), [&](const Seat& s) { return s.name == name; });
   wanted_ = seat == seats_.end() ? kNone : static_cast<std::size_t>(seat - seats_.begin());
 }
 
-void Seats::GoPast(std::string_view name) {
+void Panel::GoPast(std::string_view name) {
   for (Seat& seat : seats_) seat.passed |= seat.name == name;
 }
 
-void Seats::Expect(std::string_view name) {
+void Panel::Expect(std::string_view name) {
   for (Seat& seat : seats_) seat.backstop &= seat.name != name;
 }
 
-void Seats::Withdraw(FactTag fact) {
+void Panel::Withdraw(FactTag fact) {
   if (Holds(silent_, fact)) return;
   silent_.push_back(fact);
   core::EraseIf(alarms_, [&](const Alarm& alarm) { return seats_[alarm.seat].monitor->HandlerOf(fact) != nullptr; });
@@ -284,19 +298,19 @@ void Seats::Withdraw(FactTag fact) {
   }
 }
 
-bool Seats::GoesOn() const {
+bool Panel::GoesOn() const {
   if (wanted_ < seats_.size()) return broken_ != wanted_;
   return broken_ < seats_.size() && seats_[broken_].backstop;
 }
 
-void Seats::Excuse(std::span<const std::string_view> names, const std::string& why) {
+void Panel::Excuse(std::span<const std::string_view> names, const std::string& why) {
   for (Seat& seat : seats_) {
     std::string& excuse = seat.monitor->excuse;
     if (std::ranges::count(names, seat.name) > 0) excuse += excuse.empty() ? why : "; " + why;
   }
 }
 
-std::string Seats::WhyAbsent(std::string_view name) const {
+std::string Panel::WhyAbsent(std::string_view name) const {
   const Invariant* invariant = Find(name);
   if (invariant == nullptr || name == announcer_.of_workload) return "";
   const std::unique_ptr<Monitor> monitor = invariant->make();
@@ -309,11 +323,11 @@ std::string Seats::WhyAbsent(std::string_view name) const {
   return "";
 }
 
-std::span<const std::pair<std::string_view, FactTag>> Seats::silenced() const {
+std::span<const std::pair<std::string_view, FactTag>> Panel::silenced() const {
   return CachedSelection(announcer_, silent_).silenced;
 }
 
-void Seats::NoteBroken(std::size_t seat, core::NodeId node) {
+void Panel::NoteBroken(std::size_t seat, core::NodeId node) {
   if (broken_ < seats_.size()) {
     const auto rank = [&](std::size_t place) {
       return RankOfViolation{place == wanted_, !seats_[place].backstop, !seats_[place].passed};
@@ -326,4 +340,4 @@ void Seats::NoteBroken(std::size_t seat, core::NodeId node) {
   for (const Listener& listener : breach_listeners_) listener.handler(*listener.monitor, node, &breach, logs_, now_);
 }
 
-}  // namespace invariants::internal
+}  // namespace invariants

@@ -418,4 +418,7 @@ struct Plan {
   Ratio delay_share{Ratio::kBillion};
 };
 
+// The parameter changes that operators make in the plan, not sorted by time.
+std::vector<core::Parameter> Revisions(const Plan& plan);
+
 }  // namespace sim

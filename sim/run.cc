@@ -5,38 +5,19 @@
 #include <set>
 #include <string>
 
+#include "protocols/core/check.h"
 #include "protocols/core/quorum.h"
 #include "sim/engine/node_crash.h"
+#include "sim/engine/world.h"
 #include "sim/faults/fault_notes.h"
 #include "sim/observers/breakpoint.h"
+#include "sim/observers/span_search.h"
 #include "sim/observers/timeline_recorder.h"
+#include "sim/observers/trail.h"
 #include "sim/results/service_levels.h"
 
-namespace sim::internal {
-
-void Recorder::Add(std::uint64_t event, core::Duration now, Entry entry) {
-  if (!options.timeline || options.timeline->lines) {
-    std::string& line = lines.emplace_back(std::to_string(event) + " ");
-    core::AppendDuration(line, now);
-    line.append("  ").append(TextOf(entry));
-  }
-  if (!options.timeline) return;
-  if (entry.phrase == nullptr) return entries.push_back(std::move(entry));
-  // In a timeline, the like facts of an event share an entry.
-  const auto is_like = [&](const Entry& other) { return other.phrase == entry.phrase && other.node == entry.node; };
-  const auto like = std::ranges::find_if(entries, is_like);
-  if (like == entries.end()) return entries.push_back(std::move(entry));
-  like->count = entry.phrase->is_level ? entry.count : like->count + entry.count;
-  like->content.clear();
-}
-
-void Recorder::Add(std::uint64_t event, core::Duration now, const EntrySource& source) {
-  if (source.fact != nullptr && options.fact_words != nullptr) {
-    Entry entry{.kind = source.kind, .node = core::NodeId{source.node}, .type = source.type};
-    if (options.fact_words(source, entry)) return Add(event, now, std::move(entry));
-  }
-  Add(event, now, EntryOf(source));
-}
+namespace sim {
+namespace internal {
 
 std::vector<FaultReport> ReportFaults(const std::vector<ActiveFault>& windows, const Physics& physics) {
   std::map<std::uint32_t, FaultReport> by_kind;  // kinds are sorted by name
@@ -187,13 +168,13 @@ void ReportCaveats(const Plan& plan, MonitorReport& monitor) {
 }
 
 // Reports the monitors that the plan names but that are inactive, each with the reason.
-void ReportAbsent(const Plan& plan, const Watched& watched, Report& report) {
+void ReportAbsent(const Plan& plan, const Checker& checker, Report& report) {
   std::set<std::string> named(plan.holds.begin(), plan.holds.end());
   named.insert(plan.violates);
   named.insert(plan.until);
   for (const std::string& name : named) {
     std::string reason = NeedsOf(name, report.not_judged);
-    if (reason.empty()) reason = watched.WhyAbsent(name);
+    if (reason.empty()) reason = checker.WhyAbsent(name);
     if (reason.empty()) continue;
     if (name == kNoCrash) {  // the guard checks it, without any fact
       report.monitors.push_back({name, Outcome::kHolds, report.events + 1, ""});
@@ -209,7 +190,8 @@ void SortMonitors(Report& report) {
     std::sort(report.monitors.begin(), report.monitors.end(), by_name);
 }
 
-void ReportViolation(const Broken& broken, const Plan& plan, const Engine& engine, bool at_end, Report& report) {
+void ReportViolation(const Checker::Broken& broken, const Plan& plan, const Engine& engine, bool at_end,
+                     Report& report) {
   if (broken.name == nullptr) return;
   report.violation = Violation{*broken.name,
                                engine.events(),
@@ -232,25 +214,25 @@ std::uint64_t NextLook(std::uint64_t events, const Plan& plan, const RunOptions&
 }
 
 // Why the run ends before its plan does; empty: it continues.
-std::string LookAtLimits(Watched& watched, const Plan& plan, const RunOptions& options) {
-  const std::uint64_t events = watched.engine().events();
-  if (!watched.engine().cut_short().empty()) return watched.engine().cut_short();
+std::string LookAtLimits(const World& world, Checker& checker, const Plan& plan, const RunOptions& options) {
+  const std::uint64_t events = world.events();
+  if (!world.cut_short().empty()) return world.cut_short();
   if (events >= plan.max_events) return "budget of " + std::to_string(plan.max_events) + " events";
   if (events % options.vitals_every != 0) return "";
-  watched.JudgeVitals();
-  if (options.reached != nullptr) *options.reached = watched.engine().now().count();
+  world.TellVitals(checker);
+  if (options.reached != nullptr) *options.reached = world.now().count();
   return options.stop != nullptr && options.stop->load(std::memory_order_relaxed) ? "stopped" : "";
 }
 
 // An invariant whose guarantee has lapsed during the run counts only if it was violated before.
-void ReportNotJudged(Watched& watched, const Plan& plan, Report& report) {
-  std::vector<Exclusion> exclusions = watched.engine().Lapsed();
+void ReportNotJudged(const World& world, const Checker& checker, const Plan& plan, Report& report) {
+  std::vector<Exclusion> exclusions = world.Lapsed();
   if (exclusions.empty()) {
-    report.not_judged = ListNotJudged(watched.silenced(), plan.exclusions);
+    report.not_judged = ListNotJudged(checker.silenced(), plan.exclusions);
     return;
   }
   exclusions.insert(exclusions.begin(), plan.exclusions.begin(), plan.exclusions.end());
-  report.not_judged = ListNotJudged(watched.silenced(), exclusions);
+  report.not_judged = ListNotJudged(checker.silenced(), exclusions);
   for (const MonitorReport& monitor : report.monitors) {
     if (monitor.outcome == Outcome::kViolated)
       std::erase_if(report.not_judged, [&](const NotJudged& one) { return one.invariant == monitor.name; });
@@ -260,10 +242,10 @@ void ReportNotJudged(Watched& watched, const Plan& plan, Report& report) {
   });
 }
 
-void CompleteMonitors(Watched& watched, const Plan& plan, Report& report) {
+void CompleteMonitors(const World& world, const Checker& checker, const Plan& plan, Report& report) {
   for (MonitorReport& monitor : report.monitors) ReportCaveats(plan, monitor);
-  ReportNotJudged(watched, plan, report);
-  ReportAbsent(plan, watched, report);
+  ReportNotJudged(world, checker, plan, report);
+  ReportAbsent(plan, checker, report);
   std::erase_if(report.not_judged, [](const NotJudged& one) { return one.broken->of == Assumption::Of::kProtocol; });
   for (const std::string& name : plan.without) {
     const auto has_name = [&name](const MonitorReport& monitor) { return monitor.name == name; };
@@ -273,30 +255,32 @@ void CompleteMonitors(Watched& watched, const Plan& plan, Report& report) {
   SortMonitors(report);
 }
 
-void ReportWatched(Watched& watched, const Plan& plan, Report& report) {
-  ReportEngine(watched.engine(), plan, report);
-  report.announced = watched.Announced();
-  report.parts = watched.Parts();
-  report.assertions = watched.engine().sometimes().Of(watched.probes());
-  report.effort = watched.Measured();
-  report.recording = std::move(watched.recorder().lines);
-  report.causes = watched.engine().TakeCauses();
-  watched.ReportMonitors(plan.nodes, report);
-  CompleteMonitors(watched, plan, report);
+void ReportWorld(World& world, Checker& checker, const Plan& plan, Report& report) {
+  ReportEngine(world, plan, report);
+  report.announced = world.Announced();
+  report.parts = world.Parts();
+  report.assertions = world.sometimes().Of(*world.type().probes);
+  report.effort = world.Measured();
+  report.causes = world.TakeCauses();
+  checker.ReportMonitors(plan.nodes, report);
+  CompleteMonitors(world, checker, plan, report);
 }
 
 // A crash jumps out of Play, so everything that the report needs is a member.
 class RunLoop {
  public:
-  RunLoop(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options)
-      : watched_(watched), engine_(watched.engine()), plan_(plan), options_(options) {
+  RunLoop(World& world, Checker& checker, const Plan& plan, Shape shape, const RunOptions& options)
+      : world_(world), checker_(checker), plan_(plan), options_(options) {
+    if (options.measure) world.Measure(plan.patience);
+    if (options.has_measures && plan.regions.size() > 1) world.CountBytesBetweenRegions();
+    if (options.record) world.RecordInto(recorder_);
     if (options.trail) {
-      engine_.KeepRequests();
-      trail_.emplace(watched.node_type(), watched.node(0), shape.nodes, options.whole_trail);
+      world_.KeepRequests();
+      trail_.emplace(world, options.whole_trail);
     }
-    if (options.timeline) timeline_.emplace(watched, shape, *options.timeline, plan.max_events);
-    engine_.ObserveWaits(options.service_observer, options.export_observer);
-    if (options.record) engine_.KeepLog([this](Entry entry) { RecordLog(std::move(entry)); });
+    if (options.timeline) timeline_.emplace(world, recorder_, shape, *options.timeline, plan.max_events);
+    world_.ObserveWaits(options.service_observer, options.export_observer);
+    if (options.record) world_.KeepLog([this](Entry entry) { RecordLog(std::move(entry)); });
     report_.seed = options.seed;
   }
 
@@ -308,15 +292,16 @@ class RunLoop {
       crash = GuardNodes([this] { Play(); });
     }
     if (crash) EndEventWith(*crash);
-    ReportWatched(watched_, plan_, report_);
+    ReportWorld(world_, checker_, plan_, report_);
+    report_.recording = std::move(recorder_.lines);
     if (options_.has_measures && report_.levels && !crash) {
-      report_.levels->stored_bytes = watched_.StoredBytes();
-      report_.levels->bytes_between_regions = watched_.BytesBetweenRegions();
+      report_.levels->stored_bytes = world_.StoredBytes();
+      report_.levels->bytes_between_regions = world_.bytes_between_regions();
     }
     if (trail_) report_.trail = trail_->Take();
     if (timeline_) report_.timeline = std::make_shared<Timeline>(timeline_->Take());
-    if (watched_.broken().name != reported_) ReportViolation(watched_.broken(), plan_, engine_, finished_, report_);
-    if (crash && plan_.until.empty() && watched_.GoesOn()) report_.violation.reset();  // it yields to any other
+    if (checker_.broken().name != reported_) ReportViolation(checker_.broken(), plan_, world_, finished_, report_);
+    if (crash && plan_.until.empty() && checker_.GoesOn()) report_.violation.reset();  // it yields to any other
     if (crash) ReportCrash(*crash, plan_, report_);
     return std::move(report_);
   }
@@ -324,49 +309,64 @@ class RunLoop {
  private:
   void Play() {
     if (breakpoint_ != nullptr) breakpoint_->Before(0);
-    watched_.Start();
+    world_.Start(checker_);
     // Only from here on: no event has sent the messages of the start.
-    if (options_.causes || timeline_) engine_.KeepCauses();
+    if (options_.causes || timeline_) world_.KeepCauses();
     started_ = true;
     Observe();
-    report_.cut_short = engine_.cut_short();
+    report_.cut_short = world_.cut_short();
     const bool keep_going = options_.keep_going || plan_.keep_going;
     while (report_.cut_short.empty()) {
-      if (const Broken broken = watched_.broken(); broken.name != reported_) {
+      if (const Checker::Broken broken = checker_.broken(); broken.name != reported_) {
         reported_ = broken.name;
-        ReportViolation(broken, plan_, engine_, false, report_);
-        if (!keep_going && !watched_.GoesOn()) break;
+        ReportViolation(broken, plan_, world_, false, report_);
+        if (!keep_going && !checker_.GoesOn()) break;
       }
-      if (options_.fresh && engine_.events() == options_.fresh->after_event) engine_.Reseed(options_.fresh->seed);
-      if (breakpoint_ != nullptr) breakpoint_->Before(engine_.events() + 1);
-      if (!watched_.StepTo(NextLook(engine_.events(), plan_, options_))) {
-        finished_ = !watched_.BeginsClosing() && !GetsMoreTime();
+      if (options_.fresh && world_.events() == options_.fresh->after_event) world_.Reseed(options_.fresh->seed);
+      if (breakpoint_ != nullptr) breakpoint_->Before(world_.events() + 1);
+      if (!StepTo(NextLook(world_.events(), plan_, options_))) {
+        finished_ = !world_.BeginsClosing(checker_) && !GetsMoreTime();
         if (finished_) break;
         continue;
       }
       Observe();
-      report_.cut_short = LookAtLimits(watched_, plan_, options_);
+      report_.cut_short = LookAtLimits(world_, checker_, plan_, options_);
     }
-    if (finished_ && (watched_.broken().name == nullptr || keep_going || watched_.GoesOn())) watched_.JudgeEnd();
+    if (finished_ && (checker_.broken().name == nullptr || keep_going || checker_.GoesOn())) checker_.JudgeEnd();
+  }
+
+  // Runs at least one step: up to event number `last`, or until the violation that counts changes. False: the plan has
+  // ended.
+  bool StepTo(std::uint64_t last) {
+    core::CheckContext& context = core::ThisThreadsCheckContext();
+    const std::string* const before = checker_.broken().name;
+    do {
+      if (!world_.Step(checker_)) return false;
+      context.event = world_.events();
+      if (core::Rarely(world_.HasNewLapse())) {
+        for (const Exclusion& lapsed : world_.Lapsed()) checker_.Withdraw(lapsed);
+      }
+    } while (checker_.EndEvent(world_) == before && world_.events() < last && world_.cut_short().empty());
+    return true;
   }
 
   // A run that only waits for a certain violation has no figures to complete.
   [[nodiscard]] bool SettlesPastViolations() const {
-    const bool is_past_gap = watched_.broken().name != nullptr && watched_.GoesOn() && plan_.until.empty();
+    const bool is_past_gap = checker_.broken().name != nullptr && checker_.GoesOn() && plan_.until.empty();
     return !plan_.quirks.settles_briefly_once_violated && (options_.keep_going || plan_.keep_going || is_past_gap);
   }
 
   // At the end of the time to settle.
   bool GetsMoreTime() {
-    watched_.JudgeVitals();
-    if (!options_.is_pending || !engine_.MaySettleLonger()) return false;
-    if (watched_.broken().name != nullptr && !SettlesPastViolations()) return false;
+    world_.TellVitals(checker_);
+    if (!options_.is_pending || !world_.MaySettleLonger()) return false;
+    if (checker_.broken().name != nullptr && !SettlesPastViolations()) return false;
     if (options_.asks_for_time && options_.asks_for_time())
       return SettleLonger({.work = core::Details::Work::kShrinking});
     Report preview;
-    ReportEngine(engine_, plan_, preview);
-    watched_.PreviewEnd(plan_.nodes, preview);
-    CompleteMonitors(watched_, plan_, preview);
+    ReportEngine(world_, plan_, preview);
+    checker_.PreviewEnd(plan_.nodes, preview);
+    CompleteMonitors(world_, checker_, plan_, preview);
     std::erase_if(preview.monitors, [this](const MonitorReport& monitor) {
       const bool is_final = monitor.outcome == Outcome::kViolated && monitor.work == core::Details::Work::kNone;
       return is_final && SettlesPastViolations();
@@ -381,40 +381,37 @@ class RunLoop {
     return SettleLonger(pending);
   }
   bool SettleLonger(PendingWork pending) {
-    const std::optional<SettlePhase> next = engine_.PhaseAfter(pending);
-    if (next) watched_.SettleLonger(*next);
+    const std::optional<SettlePhase> next = world_.PhaseAfter(pending);
+    if (next) world_.SettleLonger(*next, checker_);
     return next.has_value();
   }
 
   void RecordLog(Entry entry) {
-    const std::uint64_t event = engine_.events() + 1;
-    if (event >= options_.record_from_event) watched_.recorder().Add(event, engine_.now(), std::move(entry));
+    const std::uint64_t event = world_.events() + 1;
+    if (recorder_.Wants(event)) recorder_.Add(event, world_.now(), std::move(entry));
   }
 
   void Observe() {
-    const auto node = [this](std::uint32_t number) {
-      return watched_.crashed == number ? nullptr : watched_.node(number);
-    };
-    if (trail_) trail_->Note(engine_, node);
+    if (trail_) trail_->Note(world_);
     if (timeline_) timeline_->Note();
-    if (options_.span_search != nullptr) options_.span_search->Note(watched_);
-    if (breakpoint_ != nullptr) breakpoint_->After(engine_.events(), engine_.touched());
+    if (options_.span_search != nullptr) options_.span_search->Note(world_);
+    if (breakpoint_ != nullptr) breakpoint_->After(world_.events(), world_.touched());
   }
 
   void EndEventWith(const NodeCrash& crash) {
-    watched_.crashed = crash.node;
-    if (!crash.is_intact) watched_.Abandon(crash.node);
-    if (started_) watched_.CountInterrupted();
-    if (options_.record) watched_.recorder().Add(engine_.events(), engine_.now(), Entry{.content = crash.explanation});
+    world_.EndWithCrash(crash.node, crash.is_intact);
+    if (started_) world_.CountInterrupted();
+    if (options_.record) recorder_.Add(world_.events(), world_.now(), Entry{.content = crash.explanation});
     Observe();
   }
 
-  Watched& watched_;
-  Engine& engine_;
+  World& world_;
+  Checker& checker_;
   const Plan& plan_;
   const RunOptions& options_;
   Breakpoint* const breakpoint_ = options_.breakpoint;
-  std::optional<AnyTrailRecorder> trail_;
+  Recorder recorder_{options_};
+  std::optional<TrailRecorder> trail_;
   std::optional<TimelineRecorder> timeline_;
   Report report_;
   bool started_ = false, finished_ = false;
@@ -449,9 +446,15 @@ std::optional<std::string> OnlyAlarmOf(const Plan& plan) {
   return std::nullopt;
 }
 
-Report Drive(Watched& watched, const Plan& plan, Shape shape, const RunOptions& options) {
+}  // namespace internal
+
+Report Run(const std::shared_ptr<const Plan>& plan, Nodes nodes, Checker& checker, const RunOptions& options) {
   CHECK(options.vitals_every > 0);
-  return RunLoop(watched, plan, shape, options).Run();
+  core::ThisThreadsCheckContext() = {options.seed, 0};
+  checker.Prepare(*plan);
+  const Shape shape = nodes.shape;
+  World world(plan, std::move(nodes), options.seed, options.mutation);
+  return internal::RunLoop(world, checker, *plan, shape, options).Run();
 }
 
-}  // namespace sim::internal
+}  // namespace sim

@@ -8,7 +8,7 @@
 #include <optional>
 
 #include "protocols/core/fingerprint.h"
-#include "protocols/core/host.h"
+#include "protocols/core/mutation.h"
 #include "sim/plan.h"
 #include "sim/report.h"
 

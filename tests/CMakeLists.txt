@@ -43,18 +43,18 @@ set_source_files_properties(${ORACLE} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Rele
 file(GLOB_RECURSE TESTDATA CONFIGURE_DEPENDS testdata/*.txt)
 list(FILTER TESTDATA EXCLUDE REGEX "/testdata/messages/")  # tests read these by name, so a change needs no relinking
 
-# Tests of one folder are compiled together, ten at a time, since they share most of their templates. A conformance test
-# instantiates its own worlds and is large enough to be compiled alone.
+# Tests of one folder are compiled together, ten at a time, since they share most of their templates.
 function(faultline_group_tests target)
   set_target_properties(${target} PROPERTIES UNITY_BUILD ${FAULTLINE_UNITY} UNITY_BUILD_MODE GROUP)
-  list(FILTER ARGN EXCLUDE REGEX "/conformance_[a-z_]*\\.cc$")
   foreach(source ${ARGN})
     cmake_path(GET source PARENT_PATH folder)
     cmake_path(GET folder FILENAME group)
     if(folder MATCHES "/tests/(sim|tools)(/[a-z_/]+)?$")  # these folders are too small for groups of their own
       set(group ${CMAKE_MATCH_1})
     endif()
-    if(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
+    if(source MATCHES "/conformance_[a-z_]*\\.cc$")
+      set(group conformance)
+    elseif(source MATCHES "storm_test\\.cc$")  # separate from the value tests, which mutants link without a world
       set(group storms)
     endif()
     list(LENGTH in_${group} count)
@@ -85,10 +85,10 @@ include(suites/suites.cmake)
 add_dependencies(quick_tests lint_planted lint_innocent lint_colliding)
 
 # Most tests include these. An edit of one of them rebuilds every test.
-set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/run.h tools/running/experiment.h)
+set(OWN_HEADERS invariants/invariant.h scenarios/format/seed_file.h sim/engine/world.h tools/running/experiment.h)
 
 function(faultline_test_program target suite label)
-  add_executable(${target} ${ARGN} $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_invariants>
+  add_executable(${target} ${ARGN} $<TARGET_OBJECTS:faultline_invariants> $<TARGET_OBJECTS:faultline_bindings>
     $<TARGET_OBJECTS:faultline_tools>)
   add_dependencies(${target} faultline)
   add_dependencies(${suite}_tests ${target})
@@ -115,8 +115,7 @@ function(faultline_test_program target suite label)
   faultline_discover_tests(${target} ${label})
 endfunction()
 
-# The conformance tests instantiate every protocol again, which takes a third of the time to compile all tests. So only
-# Raft's are among the quick tests. The storms run in the same worlds.
+# The conformance tests and the storms make thousands of runs, so only Raft's are among the quick tests.
 file(GLOB_RECURSE CONFORMANCE CONFIGURE_DEPENDS protocols/conformance_*_test.cc protocols/*storm_test.cc)
 list(FILTER CONFORMANCE EXCLUDE REGEX "/conformance_raft_test")
 

@@ -1,6 +1,8 @@
 // Bind: makes a protocol available to the command line. A file is generated for each header under protocols/ that has a
 // kSummary. It instantiates Binding with the header's NodeOf, or NodeBinding with its Node if the protocol replicates
 // nothing. A tracing backend uses bind_backend.h.
+//
+// A binding compiles only the node and its tables (protocols/core/erased/README.md), and no part of the simulator.
 #pragma once
 
 #include <algorithm>
@@ -13,9 +15,7 @@
 #include <utility>
 #include <vector>
 
-#include "absl/cleanup/cleanup.h"
 #include "absl/status/status.h"
-#include "absl/strings/str_cat.h"
 #include "invariants/invariant.h"
 #include "protocols/collector/collector.h"
 #include "protocols/convergence/multi_value.h"
@@ -30,13 +30,10 @@
 #include "protocols/core/variants.h"
 #include "protocols/machines/key_value.h"
 #include "protocols/machines/span_store.h"
-#include "sim/run.h"
+#include "sim/engine/nodes.h"
 #include "tools/binding/bound.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/parameters.h"
-#include "tools/binding/tallies/span_tally.h"
-#include "tools/binding/witness/witness.h"
-#include "tools/inputs/histories/history_recorder.h"
 #include "tools/support/optimisation.h"
 
 namespace tools {
@@ -166,50 +163,30 @@ template <class Node, class Config>
   return cluster;
 }
 
+// A derived Config is cut down to the node's own.
+template <class Own, class Config>
+core::Any MakeConfig(const sim::Plan& plan) {
+  return core::Any::Of(Own(ConfigOf<Config>(plan)));
+}
+template <class Config>
+void ReviseAny(core::Any& config, const core::Parameter& parameter) {
+  Revise(config.As<Config>(), parameter);
+}
+
 template <class Node, class Config = typename Node::Config>
 inline constexpr Configuration kConfiguration{CheckConfig<Config>, LongestRecoveryTimeout<Config>,
-                                              ClusterOf<Node, Config>};
-
-template <class Node>
-class PanelOfCalls : public invariants::Panel<Node> {
- public:
-  explicit PanelOfCalls(const ClientsRun& run)
-      : invariants::Panel<Node>(run.silent, false, run.driver->invariant(), run.supplied), driver_(*run.driver) {
-    this->AddObserver(driver_.Attach(*this));
-  }
-  WorkloadDriver& calls() { return driver_; }
-
- private:
-  WorkloadDriver& driver_;
-};
-
-template <class Node>
-auto PanelOf(const ClientsRun& run) {
-  if constexpr (core::ServesCalls<Node>) {
-    return PanelOfCalls<Node>(run);
-  } else {
-    return Recording<invariants::Panel<Node>>(run.recorder, run.silent, false, std::string_view(), run.supplied);
-  }
-}
-
-template <class Node, class Config>
-[[gnu::cold]] sim::Report PlayClients(const ClientsRun& run) {
-  auto panel = PanelOf<Node>(run);
-  for (invariants::Monitor* observer : run.observers) panel.AddObserver(*observer);
-  SupplyPromises(run, panel);
-  return sim::Run<Node>(run.plan, ConfigOf<Config>(*run.plan), run.shape, panel, run.options,
-                        Revise<typename Node::Config>);
-}
+                                              ClusterOf<Node, Config>, MakeConfig<typename Node::Config, Config>,
+                                              ReviseAny<typename Node::Config>};
 
 // The protocol under client load: its key-value store, if it replicates one.
 template <class Node, class Config = typename Node::Config>
-absl::StatusOr<sim::Report> RunClients(const Job& job) {
-  return RunWithClients(job, {.config = kConfiguration<Node, Config>,
-                              .describes_requests = facts::DescribesRequests<Node>,
-                              .tells_stores = core::AlternativeOf<facts::ValueStored, typename Node::Fact>,
-                              .play = PlayClients<Node, Config>,
-                              .facts = invariants::internal::kTagsOf<typename Node::Fact>,
-                              .takes_calls = core::ServesCalls<Node>});
+WorldOfClients ClientsOver(const sim::Plan& /*plan*/) {
+  return {kConfiguration<Node, Config>, &sim::TypeOfNode<Node>()};
+}
+
+template <class Substrate>
+WorldOfCollectors CollectorsOver() {
+  return {kConfiguration<Substrate>, &collector::TypeOver<Substrate>()};
 }
 
 // Whether clients write to a store that keeps siblings.
@@ -222,62 +199,16 @@ bool KeepsSiblings(const Config& config) {
   }
 }
 
-// Runs clients against the state machine that the configuration selects.
+// Clients of the state machine that the configuration selects.
 template <template <class> class NodeOf>
-absl::StatusOr<sim::Report> RunClientsOf(const Job& job) {
+WorldOfClients ClientsOverMachine(const sim::Plan& plan) {
   using Config = typename NodeOf<machines::KeyValue>::Config;
   if constexpr (requires { Config{}.conflicts; }) {
-    if (CheckConfig<Config>(*job.plan).ok() && KeepsSiblings(ConfigOf<Config>(*job.plan))) {
-      return RunClients<NodeOf<convergence::MultiValue>>(job);
-    }
+    if (CheckConfig<Config>(plan).ok() && KeepsSiblings(ConfigOf<Config>(plan)))
+      return ClientsOver<NodeOf<convergence::MultiValue>>(plan);
   }
-  return RunClients<NodeOf<machines::KeyValue>>(job);
+  return ClientsOver<NodeOf<machines::KeyValue>>(plan);
 }
-
-template <class Node>
-[[gnu::cold]] sim::Report PlayCollectors(const CollectorsRun& run) {
-  using Config = typename Node::Config;
-  const sim::Plan& plan = *run.plan;
-  const Config config{
-      ConfigOf<decltype(Config::substrate)>(plan), plan.nodes, run.traffic, run.assignment, plan.storm, run.reading};
-  witness::Witnessed<Tally<invariants::Panel<Node>>> panel(run.silent, run.tiers != nullptr, {}, run.supplied);
-  panel.SetWitness(run.witness);
-  panel.TallyTiers(run.tiers);
-  panel.TimeSpans(run.timer, run.waits);
-  if constexpr (core::AlternativeOf<facts::TransactionPrepared, typename Node::Fact>) {
-    if (run.transactions != nullptr) panel.AddObserver(*run.transactions);
-  }
-  if (run.observer != nullptr) panel.AddObserver(*run.observer);
-  if (run.audit != nullptr) panel.AddObserver(WatchForAudit(run, panel));
-  SupplyPromises(run, panel);
-  // After the run, with no local Report: its destructor would be compiled here.
-  const absl::Cleanup count = [&] {
-    CountSpans(panel.tally(), panel.logs(), run);
-    CountAnswers(panel.tally(), panel.logs(), panel.now(), run);
-    FinishTimer(panel.tally(), panel.logs(), panel.now(), run);
-  };
-  return sim::Run<Node>(run.plan, config, run.shape, panel, run.options,
-                        [](Config& of_node, const core::Parameter& p) { Revise(of_node.substrate, p); });
-}
-
-// Collectors over the protocol, fed by the job's traffic.
-template <class Node>
-absl::StatusOr<sim::Report> RunCollectors(const Job& job) {
-  return RunWithCollectors(job, {kConfiguration<decltype(Node::substrate)>, PlayCollectors<Node>});
-}
-
-template <class Node>
-inline constexpr Names kNames{core::kTypeNames<typename Node::Fact>, core::kTypeNames<typename Node::Message>,
-                              core::kDeclaredStates<Node>, core::ProbesOf<Node>};
-
-// No fault is aimed at readers, so a run's draws are the same with and without them.
-template <class Node>
-requires Node::kHasReaders inline constexpr Names kNames<Node>{
-    std::span(core::kTypeNames<typename Node::Fact>)
-        .first(std::variant_size_v<typename Node::Fact> - std::variant_size_v<facts::OfReaders>),
-    std::span(core::kTypeNames<typename Node::Message>)
-        .first(std::variant_size_v<typename Node::Message> - std::variant_size_v<collector::ReaderMessage>),
-    core::kDeclaredStates<Node>, core::ProbesOf<Node>};
 
 template <class Config>
 concept KnownBad = Config::kKnownBad;
@@ -293,22 +224,17 @@ constexpr std::optional<std::string_view> ComparedOf() {
 
 // A protocol without collectors.
 template <class Node, class Config = typename Node::Config>
-constexpr BoundProtocol Bound() {
+BoundProtocol Bound() {
   return {.parameters = DescribeParameters<Config>,
           .config = kConfiguration<Node, Config>,
           .draw_config = DrawParameters<Config>,
           .needs = NeedsOf<Config>,
-          .takes_orders = core::TakesOrders<Node>,
-          .gets_new_disks = sim::kGetsNewDisks<Node>,
           .histories = [](const sim::Plan&) { return facts::DescribesRequests<Node> || core::ServesCalls<Node>; },
-          .run = RunClients<Node, Config>,
-          .of_clients = kNames<Node>,
-          .facts = invariants::internal::kTagsOf<typename Node::Fact>,
+          .of_clients = &sim::TypeOfNode<Node>(),
+          .clients = ClientsOver<Node, Config>,
           .known_bad = KnownBad<Config>,
           .compared = ComparedOf<Config>(),
-          .commits = core::AlternativeOf<facts::Committed, typename Node::Fact>,
-          .fact_types = kFactTypes<typename Node::Fact>,
-          .takes_calls = core::ServesCalls<Node>};
+          .fact_types = kFactTypes<typename Node::Fact>};
 }
 
 }  // namespace internal
@@ -317,19 +243,17 @@ template <template <class> class NodeOf>
 struct Binding {
   Binding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
     using Clients = NodeOf<machines::KeyValue>;
-    using Collectors = collector::NodeOf<NodeOf<machines::SpanStore>>;
+    using Substrate = NodeOf<machines::SpanStore>;
     internal::BoundProtocol bound = internal::Bound<Clients>();
     bound.histories = [](const sim::Plan& plan) {
       // A read that returns several siblings cannot be expressed in a history.
       return facts::DescribesRequests<Clients> &&
              !internal::KeepsSiblings(internal::ConfigOf<typename Clients::Config>(plan));
     };
-    bound.run = internal::RunClientsOf<NodeOf>;
-    bound.collect = internal::RunCollectors<Collectors>;
-    bound.of_collectors = internal::kNames<Collectors>;
-    bound.answers_queries = collector::AnswersQueries<NodeOf<machines::SpanStore>>;
-    bound.span_fact_types = kFactTypes<typename NodeOf<machines::SpanStore>::Fact>;
-    bound.has_log = core::AlternativeOf<facts::EntryApplied, typename Collectors::Fact>;
+    bound.clients = internal::ClientsOverMachine<NodeOf>;
+    bound.collectors = internal::CollectorsOver<Substrate>();
+    bound.span_fact_types = kFactTypes<typename Substrate::Fact>;
+    bound.has_log = core::AlternativeOf<facts::EntryApplied, typename Substrate::Fact>;
     internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);
   }
@@ -341,11 +265,7 @@ template <core::Node Node, class Config = typename Node::Config, class Backend =
 struct NodeBinding {
   NodeBinding(std::string_view name, std::string_view summary, Origin origin = Origin::kUser) {
     internal::BoundProtocol bound = internal::Bound<Node, Config>();
-    if constexpr (!std::is_void_v<Backend>) {
-      bound.collect = internal::RunCollectors<collector::NodeOf<Backend>>;
-      bound.of_collectors = internal::kNames<collector::NodeOf<Backend>>;
-      bound.answers_queries = collector::AnswersQueries<Backend>;
-    }
+    if constexpr (!std::is_void_v<Backend>) bound.collectors = internal::CollectorsOver<Backend>();
     internal::has_unoptimised_protocol |= origin == Origin::kUser && !FAULTLINE_IS_OPTIMISED;
     internal::AddBound(name, summary, bound, origin);
   }

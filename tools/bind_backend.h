@@ -12,16 +12,14 @@ namespace tools {
 namespace internal {
 
 template <class Node>
-constexpr BoundProtocol BoundBackend() {
+BoundProtocol BoundBackend() {
   using Adapter = backend::Adapter<Node>;
   using Config = typename Adapter::Config;
   return {.parameters = DescribeParameters<Config>,
           .config = kConfiguration<Adapter>,
           .draw_config = DrawParameters<Config>,
           .needs = NeedsOf<Config>,
-          .collect = RunCollectors<collector::NodeOf<Adapter>>,
-          .of_collectors = kNames<collector::NodeOf<Adapter>>,
-          .answers_queries = true};
+          .collectors = CollectorsOver<Adapter>()};
 }
 
 }  // namespace internal

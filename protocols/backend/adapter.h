@@ -1,4 +1,4 @@
-// Adapter: makes a backend's node (backend.h) a substrate for collector::NodeOf, and supplies the members that the node
+// Adapter: makes a backend's node (backend.h) a substrate for collectors, and supplies the members that the node
 // lacks.
 //
 // The node's store is hidden. So towards the accounts of spans, the adapter acts like the plain backend: a span counts
@@ -176,7 +176,7 @@ class Env {
 
 template <class Node>
 struct Adapter {
-  using OwnTypes = internal::TypesOf<Node>;  // see sim::World::Parts
+  using OwnTypes = internal::TypesOf<Node>;  // see core::NodeType::own_messages
   using Config = internal::ConfigOf<Node>;
   struct Request {
     tracing::Batch command;

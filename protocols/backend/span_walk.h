@@ -69,7 +69,7 @@ constexpr bool Contains() {
 // Invariants forget the low half of an old span's fingerprint.
 inline bool IsSpan(const Span& span, const core::Fingerprint& content) { return span.content.high == content.high; }
 
-// Adds the fields that have the span to a sim::internal::SpanPlaces. A struct counts as its fields.
+// Adds the fields that have the span to a core::SpanFields. A struct counts as its fields.
 template <class T, class Places>
 void FindSpanIn(const T& value, const std::string& prefix, const core::Fingerprint& content, Places& places) {
   const auto look_at = [&]<class F>(const F& field, std::string_view name) {

@@ -9,7 +9,6 @@
 #include "protocols/consensus/raft.h"
 #include "protocols/consensus/zab.h"
 #include "protocols/core/boxed_definitions.h"
-#include "protocols/core/host.h"
 
 namespace coordination::inline shipped {
 
@@ -86,29 +85,32 @@ void Hear(F fact, Service& service, Service::Env& env) {
 }
 
 template <class Message>
-Replicate Boxed(Message&& message, std::uint32_t replicas) {
+Replicate Boxed(core::Any& message, std::uint32_t replicas) {
   Replicate boxed;
   boxed.content.Open().replicas = replicas;
-  boxed.content.Open().message.template emplace<Message>(core::ValueOf(std::forward<Message>(message)));
+  boxed.content.Open().message.emplace<Message>(core::VariantOf<Message>(std::move(message)));
   return boxed;
 }
 
 template <class Node>
-[[gnu::noinline]] void PassOn(core::Effects<Node>& effects, Service& service, Service::Env& env) {
+[[gnu::noinline]] void PassOn(core::Effects& effects, Service& service, Service::Env& env) {
+  using Message = typename Node::Message;
+  using Record = typename Node::Record;
   const std::uint32_t replicas = service.log.get()->replicas;
-  for (auto& record : effects.written) {
-    Logged logged{{}, core::kCheckpoints<typename Node::Record>[record.index()]};
+  for (core::Any& record : effects.written) {
+    Logged logged{{}, record.type().is_checkpoint};
     logged.content.Open().replicas = replicas;
-    logged.content.Open().record.template emplace<typename Node::Record>(core::ValueOf(std::move(record)));
+    logged.content.Open().record.emplace<Record>(core::VariantOf<Record>(std::move(record)));
     env.Write(std::move(logged));
   }
-  for (const auto& change : effects.timers) {
-    const LogTimer timer{static_cast<std::uint8_t>(change.timer)};
+  for (const core::Effects::TimerChange& change : effects.timers) {
+    const LogTimer timer{static_cast<std::uint8_t>(change.timer.value().As<typename Node::Timer>())};
     change.after ? env.Arm(timer, *change.after) : env.Cancel(timer);
   }
-  for (auto& sent : effects.sent_unsynced) env.SendUnsynced(sent.to, Boxed(std::move(sent.message), replicas));
-  for (auto& sent : effects.sent) env.Send(sent.to, Boxed(std::move(sent.message), replicas));
-  for (const auto& fact : effects.announced) core::Visit([&](const auto& f) { Hear(f, service, env); }, fact);
+  for (auto& sent : effects.sent_unsynced) env.SendUnsynced(sent.to, Boxed<Message>(sent.message, replicas));
+  for (auto& sent : effects.sent) env.Send(sent.to, Boxed<Message>(sent.message, replicas));
+  for (const core::Any& fact : effects.announced)
+    core::VisitAs<typename Node::Fact>(fact, [&](const auto& f) { Hear(f, service, env); });
 }
 
 // `step(node, env)` is one step of the consensus protocol.
@@ -116,10 +118,10 @@ template <class Step>
 void StepLog(Service& service, Service::Env& env, Step&& step) {
   WithNode(service.log.Open(), [&]<class Node>(Node& node) {
     const auto config = ConfigOf<typename Node::Config>(env.config(), service.log.get()->replicas);
-    core::Effects<Node> effects;
+    core::Effects effects;
     core::Env<Node> inner(env.node_context(), config, effects);
     step(node, inner);
-    PassOn(effects, service, env);
+    PassOn<Node>(effects, service, env);
   });
 }
 

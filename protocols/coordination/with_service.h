@@ -100,7 +100,7 @@ struct WithService {
   [[gnu::noinline]] void StepService(Env& env, absl::FunctionRef<void(Service::Env&)> step) {
     const ServiceConfig config = env.config().Service();
     if (core::Number(env.self()) >= config.replicas) return;
-    core::Effects<Service> effects;
+    core::Effects effects;
     Service::Env inner(env.node_context(), config, effects);
     step(inner);
     service.WatchSessions(inner);
@@ -108,21 +108,23 @@ struct WithService {
     if constexpr (requires { recipe.OnService(service, env); }) recipe.OnService(service, env);
   }
 
-  void PassOn(core::Effects<Service>& effects, Env& env) {
-    for (Service::Record& record : effects.written) {
-      Logged& logged = *std::get_if<Logged>(&record);
+  void PassOn(core::Effects& effects, Env& env) {
+    for (core::Any& record : effects.written) {
+      auto& logged = record.As<Logged>();
       logged.checkpoint ? env.Write(Checkpoint{std::move(logged), recipe.durable}) : env.Write(std::move(logged));
     }
-    for (const auto& change : effects.timers) {
-      const auto timer = core::Widen<Timer>(change.timer);
+    for (const core::Effects::TimerChange& change : effects.timers) {
+      const auto timer = core::Widen<Timer>(change.timer.value().As<Service::Timer>());
       change.after ? env.Arm(timer, *change.after) : env.Cancel(timer);
     }
-    for (auto& sent : effects.sent_unsynced) env.SendUnsynced(sent.to, core::Widen<Message>(std::move(sent.message)));
-    for (auto& sent : effects.sent) env.Send(sent.to, core::Widen<Message>(std::move(sent.message)));
+    for (core::Effects::Sent& sent : effects.sent_unsynced)
+      core::VisitAs<Service::Message>(sent.message, [&](auto& m) { env.SendUnsynced(sent.to, std::move(m)); });
+    for (core::Effects::Sent& sent : effects.sent)
+      core::VisitAs<Service::Message>(sent.message, [&](auto& m) { env.Send(sent.to, std::move(m)); });
     const auto announce = [&]<class F>(const F& fact) {
       if constexpr (core::AlternativeOf<F, Fact>) env.Announce(fact);
     };
-    for (const Service::Fact& fact : effects.announced) core::Visit(announce, fact);
+    for (const core::Any& fact : effects.announced) core::VisitAs<Service::Fact>(fact, announce);
   }
 
   // A replica writes a checkpoint with each snapshot. Other nodes write one after a number of handled messages.

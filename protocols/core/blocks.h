@@ -67,9 +67,6 @@ constexpr std::size_t BlockClass(std::size_t bytes) {
   *stack.top++ = memory;
 }
 
-// Makes a container leave the construction of a new element to its caller; see EmplaceBack in list.h.
-struct ConstructedLater {};
-
 // Not inline: containers destroy their elements in many places.
 template <class T>
 [[gnu::noinline]] void RunDestructor(T* value) noexcept {
@@ -104,8 +101,6 @@ struct PoolAllocator {
   void deallocate(T* p, std::size_t n) { internal::GiveBlock(p, n * sizeof(T)); }
 #endif
 
-  template <class U>
-  static void construct(U* /*place*/, internal::ConstructedLater) noexcept {}
   // A variant is copied and moved with ValueOf, which compiles faster than its constructors.
   template <class U, class From>
   requires(internal::kDistinct<U>&& std::is_same_v<U, std::remove_cvref_t<From>>) static void construct(

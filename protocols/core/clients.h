@@ -3,6 +3,10 @@
 // protocols share.
 #pragma once
 
+#include <concepts>
+
+#include "protocols/core/types.h"
+
 namespace core {
 
 namespace internal {
@@ -19,6 +23,14 @@ struct ClientsOfNode<N> {
 
 template <class N>
 using ClientsOf = typename internal::ClientsOfNode<N>::type;
+
+// A protocol whose clients derive a session mark from their replies, including refusals, and attach it to their next
+// request.
+template <class N>
+concept MarksSessions = requires(typename N::Request& request, const typename N::Reply& reply, const ClientMark& mark) {
+  { ClientsOf<N>::MarkAfter(mark, reply) } -> std::same_as<ClientMark>;
+  ClientsOf<N>::CarryMark(request, mark);
+};
 
 // Whether the reply leaves its client unserved. Without a declaration, an empty field `result` does.
 template <class N>

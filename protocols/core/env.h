@@ -8,13 +8,13 @@
 
 #include <concepts>
 #include <cstdint>
-#include <memory>
 #include <optional>
 #include <utility>
 #include <variant>
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/contract.h"
+#include "protocols/core/erased/effects.h"
 #include "protocols/core/fields.h"
 #include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
@@ -25,63 +25,6 @@
 #include "protocols/core/variants.h"
 
 namespace core {
-
-// The effects of one step of a node, each kind in order. The driver reuses the object: clearing keeps the capacity.
-template <class N>
-struct Effects {
-  struct Sent {
-    template <class M>
-    Sent(NodeId receiver, M&& content) noexcept(std::is_nothrow_constructible_v<typename N::Message, M>)
-        : to(receiver), message(std::forward<M>(content)) {}
-    Sent(NodeId receiver, typename N::Message&& content) : to(receiver), message(ValueOf(std::move(content))) {}
-    Sent(Sent&& other) noexcept : Sent(other.to, std::move(other.message)) {}
-    Sent(const Sent& other) : to(other.to), message(ValueOf(other.message)) {}
-    Sent& operator=(Sent&&) noexcept = default;
-    Sent& operator=(const Sent&) = default;
-    bool NeedsDestructor() const { return core::NeedsDestructor(message); }
-
-    NodeId to;
-    typename N::Message message;
-  };
-  struct Replied {
-    RequestId to;
-    typename N::Reply reply;
-  };
-  // Arms the timer, or cancels it if `after` is empty.
-  struct TimerChange {
-    typename N::Timer timer;
-    std::optional<Between> after;
-  };
-
-  List<typename N::Record> written;
-  List<Sent> sent;
-  List<Sent> sent_unsynced;
-  List<Replied> replied;
-  List<typename N::Fact> announced;
-  List<TimerChange> timers;
-  [[no_unique_address]] ProcessEffects<N> process;
-
-  bool empty() const {
-    if constexpr (ProcessNode<N>) {
-      if (!process.filed.empty()) return false;
-    }
-    return (sent.size() | timers.size() | written.size() | announced.size() | replied.size() | sent_unsynced.size()) ==
-           0;
-  }
-  void Clear() {
-    written.clear();
-    sent.clear();
-    sent_unsynced.clear();
-    replied.clear();
-    announced.clear();
-    timers.clear();
-    if constexpr (ProcessNode<N>) {
-      process.filed.clear();
-      process.exits = false;
-      process.last_fact.reset();
-    }
-  }
-};
 
 // A node's two clocks. Reading one costs a division, so they are read only on demand.
 class Clocks {
@@ -120,11 +63,16 @@ struct NodeContext {
   const Probes* probes = nullptr;        // null: no fault point is taken, and nothing is counted or logged
 };
 
+// Where a node's types begin in the lists of a larger node, with which it shares its effects.
+struct FirstPlaces {
+  std::uint32_t message = 0, record = 0, fact = 0, timer = 0;
+};
+
 template <class N>
 class Env {
  public:
-  Env(const NodeContext& node_context, const typename N::Config& config, Effects<N>& effects)
-      : node_context_(node_context), config_(config), effects_(effects) {}
+  Env(const NodeContext& node_context, const typename N::Config& config, Effects& effects, FirstPlaces first = {})
+      : node_context_(node_context), config_(config), effects_(effects), first_(first) {}
 
   NodeId self() const { return node_context_.self; }
   // Monotonic while the node is up; drifts. For measuring and for timers.
@@ -169,42 +117,44 @@ class Env {
   // env.Write(record);`.
   template <class R>
   void Write(R&& record) {
-    internal::EmplaceBack(effects_.written, std::forward<R>(record));
+    effects_.AddRecord().Set<typename N::Record>(static_cast<R&&>(record), first_.record);
   }
   template <class M>
   void Send(NodeId to, M&& message) {
-    internal::EmplaceBack(effects_.sent, to, std::forward<M>(message));
+    effects_.AddMessage(to).Set<typename N::Message>(static_cast<M&&>(message), first_.message);
   }
   // Sends immediately, without waiting for pending writes. This is the only way to bypass output commit: explain at
   // each call why it is safe.
   template <class M>
   void SendUnsynced(NodeId to, M&& message) {
-    internal::EmplaceBack(effects_.sent_unsynced, to, std::forward<M>(message));
+    effects_.AddUnsynced(to).Set<typename N::Message>(static_cast<M&&>(message), first_.message);
   }
-  void Reply(RequestId to, typename N::Reply reply) { effects_.replied.push_back({to, std::move(reply)}); }
+  void Reply(RequestId to, typename N::Reply reply) { effects_.AddReply(to).Emplace(0, std::move(reply)); }
   template <class F>
   void Announce(F&& fact) {
-    internal::EmplaceBack(effects_.announced, std::forward<F>(fact));
+    effects_.AddFact().Set<typename N::Fact>(static_cast<F&&>(fact), first_.fact);
   }
   // Measured on this node's own clock; arming an armed timer replaces it.
-  void Arm(typename N::Timer timer, Between after) { ChangeOf(timer).after.emplace(after); }
-  void Cancel(typename N::Timer timer) { ChangeOf(timer); }
+  void Arm(typename N::Timer timer, Between after) { effects_.AddTimer(&after).Set(first_.timer, timer); }
+  void Cancel(typename N::Timer timer) { effects_.AddTimer(nullptr).Set(first_.timer, timer); }
 
   // For a ProcessNode (process.h). `OnWritten(file, records, durable, env)` reports the result of each record, in
   // order. When a write fails, so do all later writes to that file until the node is notified.
   template <class R>
-  void WriteFile(std::uint32_t file, R&& record, OnFailure on_failure) {
-    effects_.process.filed.push_back({file, on_failure, typename N::Record(std::forward<R>(record)), std::nullopt});
+  void WriteFile(std::uint32_t file, R&& record, OnFailure on_failure) requires ProcessNode<N> {
+    effects_.AddFileOutput(file, on_failure).record.Set<typename N::Record>(std::forward<R>(record));
   }
   // Like Announce, but also waits until every earlier write to this file is durable or has failed.
   template <class F>
-  void AnnounceAfter(std::uint32_t file, F&& fact) {
-    effects_.process.filed.push_back({file, {}, std::nullopt, typename N::Fact(std::forward<F>(fact))});
+  void AnnounceAfter(std::uint32_t file, F&& fact) requires ProcessNode<N> {
+    effects_.AddFileOutput(file, {}).fact.Set<typename N::Fact>(std::forward<F>(fact));
   }
   // The process ends with this step and restarts later. The step's effects are dropped, except for `last_fact`.
-  void Exit(std::optional<typename N::Fact> last_fact = std::nullopt) requires ProcessNode<N> {
-    effects_.process.exits = true;
-    effects_.process.last_fact = std::move(last_fact);
+  void Exit() requires ProcessNode<N> { effects_.exits = true; }
+  template <class F>
+  void Exit(F&& last_fact) requires ProcessNode<N> {
+    effects_.exits = true;
+    effects_.last_fact = Any::In<typename N::Fact>(std::forward<F>(last_fact));
   }
   // Whether a write to the journal would stop the process.
   bool DiskIsFull() const requires ProcessNode<N> {
@@ -218,15 +168,10 @@ class Env {
   const NodeContext& node_context() const { return node_context_; }
 
  private:
-  typename Effects<N>::TimerChange& ChangeOf(const typename N::Timer& timer) {
-    auto& change = effects_.timers.emplace_back();
-    change.timer = timer;
-    return change;
-  }
-
   const NodeContext& node_context_;
   const typename N::Config& config_;
-  Effects<N>& effects_;
+  Effects& effects_;
+  FirstPlaces first_;
 };
 
 namespace internal {
@@ -250,6 +195,33 @@ template <class Node, class Record>
 struct ReplayOf {
   static constexpr bool kThere = Replays<Node, Record>;
   static_assert(kThere, "a node replays each of its records: void Replay(const RECORD& record)");
+};
+
+template <class Node>
+struct OtherHandlersOf {
+  static constexpr bool kStarts = requires(Node n, Env<Node>& env) { n.Start(env); };
+  static constexpr bool kExpires = requires(Node n, typename Node::Timer timer, Env<Node>& env) { n.On(timer, env); };
+  static constexpr bool kServes = requires(Node n, RequestId id, const typename Node::Request& asked, Env<Node>& env) {
+    n.On(id, asked, env);
+  };
+  static_assert(kStarts, "a node has a handler for its start: void Start(Env& env)");
+  static_assert(kExpires, "a node handles its timers: void On(Timer timer, Env& env)");
+  static_assert(kServes, "a node handles requests: void On(core::RequestId id, const Request& request, Env& env)");
+  static constexpr bool kThere = kStarts && kExpires && kServes;
+};
+
+template <class N>
+struct ListsOf {
+  static constexpr bool kThere = requires {
+    typename N::Config;
+    typename N::Message;
+    typename N::Record;
+    typename N::Fact;
+    typename N::Request;
+    typename N::Reply;
+    typename N::Timer;
+  };
+  static_assert(kThere, "a node names its Config, Message, Record, Fact, Request, Reply and Timer");
 };
 
 template <class N, class Messages>
@@ -278,88 +250,9 @@ concept HandlesDamage = requires(N n, const Damage& damage, Env<N>& env) {
 // A protocol node: an aggregate value with a handler for every alternative of its Message, Record, Timer and Request
 // types. There are no default handlers. Only a ProcessNode may be move-only, and its world then cannot be forked.
 template <class N>
-concept Node = Aggregate<N> && std::movable<N> &&
-    (std::copyable<N> || ProcessNode<N>)&&std::default_initializable<N>&& internal::kPlain<N>&& internal::kHoldsPlain<
-        typename N::Message>&& internal::kHoldsPlain<typename N::Record>&& internal::
-        kHandlesAll<N, typename N::Message>&& internal::kReplaysAll<N, typename N::Record>&& requires(
-            N n, RequestId id, const typename N::Request& request, typename N::Timer timer, Env<N>& env) {
-  n.Start(env);
-  n.On(timer, env);
-  n.On(id, request, env);
-};
-
-namespace internal {
-
-// Lends an empty Effects to one step of an inner node. The thread keeps it, with its capacity, for the next step.
-template <class Inner>
-class BorrowedEffects {
- public:
-  BorrowedEffects() : effects_(Usually(spare_ != nullptr) ? std::exchange(spare_, nullptr) : Make()) {}
-
-  Effects<Inner>& operator*() const { return *effects_; }
-  // The effects must be empty again. After an exception, they are freed instead.
-  void GiveBack() {
-    if (Usually(spare_ == nullptr)) spare_ = effects_.release();
-  }
-
- private:
-  struct Free {
-    [[gnu::noinline]] void operator()(Effects<Inner>* effects) const { delete effects; }
-  };
-  struct EndOfThread {
-    ~EndOfThread() { Free()(std::exchange(spare_, nullptr)); }
-  };
-  [[gnu::noinline]] static Effects<Inner>* Make() {
-    thread_local const EndOfThread kEnd;
-    return new Effects<Inner>();
-  }
-
-  // A plain pointer, because each use of a thread's object with a destructor checks whether that is registered.
-  static constinit inline thread_local Effects<Inner>* spare_ = nullptr;
-  std::unique_ptr<Effects<Inner>, Free> effects_;
-};
-
-// Converts to the outer node's type where that is constructed, which saves a move.
-template <class Outer, class To, class From>
-struct Lifted {
-  From& inner;
-  operator To() const { return Outer::Lift(std::move(inner)); }  // NOLINT(google-explicit-constructor)
-};
-
-// Empties `effects`. Not inline, so that all steps of an inner node share one copy.
-template <class Inner, class Outer, class OnReply>
-[[gnu::noinline]] void PassOn(Effects<Inner>& effects, Env<Outer>& outer, OnReply&& on_reply) {
-  using Record = Lifted<Outer, typename Outer::Record, typename Inner::Record>;
-  using Message = Lifted<Outer, typename Outer::Message, typename Inner::Message>;
-  using Fact = Lifted<Outer, typename Outer::Fact, typename Inner::Fact>;
-  for (auto& record : effects.written) outer.Write(Record{record});
-  for (auto& timer : effects.timers) {
-    if (timer.after) {
-      outer.Arm(Outer::Lift(timer.timer), *timer.after);
-    } else {
-      outer.Cancel(Outer::Lift(timer.timer));
-    }
-  }
-  for (auto& sent : effects.sent_unsynced) outer.SendUnsynced(sent.to, Message{sent.message});
-  for (auto& sent : effects.sent) outer.Send(sent.to, Message{sent.message});
-  for (auto& fact : effects.announced) outer.Announce(Fact{fact});
-  for (auto& replied : effects.replied) on_reply(replied.to, std::move(replied.reply));
-  effects.Clear();
-}
-
-}  // namespace internal
-
-// Runs one step of a node that is embedded in a larger one. `Outer::Lift(x)` converts an inner message, record, timer
-// or fact to the outer node's type. Replies go to `on_reply`, where the outer node interprets them.
-template <class Inner, class Outer, class Step, class OnReply>
-void StepInner(Env<Outer>& outer, const typename Inner::Config& config, Step&& step, OnReply&& on_reply) {
-  static_cast<void>(&internal::kIncludesProbes<Outer, Inner>);
-  internal::BorrowedEffects<Inner> borrowed;
-  Effects<Inner>& effects = *borrowed;
-  Env<Inner> env(outer.node_context(), config, effects);
-  step(env);
-  if (!effects.empty()) internal::PassOn(effects, outer, std::forward<OnReply>(on_reply));
-  borrowed.GiveBack();
-}
+concept Node = internal::ListsOf<N>::kThere && Aggregate<N> && std::movable<N> &&(
+    std::copyable<N> || ProcessNode<N>)&&std::default_initializable<N>&& internal::kPlain<N>&& internal::
+    kHoldsPlain<typename N::Message>&& internal::kHoldsPlain<typename N::Record>&& internal::kHandlesAll<
+        N, typename N::Message>&& internal::kReplaysAll<N, typename N::Record>&& internal::OtherHandlersOf<N>::kThere;
 
 }  // namespace core

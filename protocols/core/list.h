@@ -37,21 +37,6 @@ std::size_t EraseIf(Container& values, Predicate predicate) {
   }
 }
 
-namespace internal {
-
-// Like emplace_back, which compiles the code that grows the list once for each type of argument: for every message,
-// record and fact of a protocol. Here all share one copy. The arguments must not refer to elements of the list.
-template <class T, class... Parts>
-void EmplaceBack(List<T>& list, Parts&&... parts) {
-  if constexpr (std::is_nothrow_constructible_v<T, Parts...>) {
-    ::new (static_cast<void*>(&list.emplace_back(ConstructedLater{}))) T(std::forward<Parts>(parts)...);
-  } else {
-    list.emplace_back(std::forward<Parts>(parts)...);
-  }
-}
-
-}  // namespace internal
-
 // For a long list that grows at its end: starts to load the memory that later elements will take.
 template <class T>
 void PrefetchRoom(const List<T>& list) {

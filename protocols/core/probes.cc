@@ -7,10 +7,7 @@ Probe ProbeList::Add(Probe::Kind kind, std::string_view name) {
   return probes_.emplace_back(Probe{kind, name, count++});
 }
 
-bool ProbeList::Include(const ProbeList& inner) {
-  inner_.push_back(&inner);
-  return true;
-}
+void ProbeList::Include(const ProbeList& inner) { inner_.push_back(&inner); }
 
 std::vector<Probe> ProbeList::OfKind(Probe::Kind kind) const {
   std::vector<Probe> found;

@@ -39,7 +39,7 @@ class Probes {
 class ProbeList {
  public:
   Probe Add(Probe::Kind kind, std::string_view name);
-  bool Include(const ProbeList& inner);
+  void Include(const ProbeList& inner);
 
   // Sorted by name. Several types of nodes may have the same one.
   [[nodiscard]] std::vector<Probe> OfKind(Probe::Kind kind) const;
@@ -76,8 +76,6 @@ inline const Probe kProbe = [] {
       requires { Name::kValue; }, "a name is a literal with a suffix: \"leader steps down\"_name");
   return ProbesOf<N>().Add(kKind, Name::kValue);
 }();
-template <class Outer, class Inner>
-inline const bool kIncludesProbes = ProbesOf<Outer>().Include(ProbesOf<Inner>());
 
 }  // namespace internal
 }  // namespace core

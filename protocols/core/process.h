@@ -8,10 +8,7 @@
 
 #include <concepts>
 #include <cstdint>
-#include <optional>
-#include <utility>
 
-#include "protocols/core/pool.h"
 #include "protocols/core/types.h"
 
 namespace core {
@@ -48,45 +45,5 @@ class Devices {
 
 // The effect of a failed write: the node is notified, or its process stops and restarts.
 enum class OnFailure : std::uint8_t { kTell, kStop };
-
-// Either a record for a file, or a fact that waits for the file's earlier records.
-template <class N>
-struct FileOutput {
-  std::uint32_t file{};
-  OnFailure on_failure{};
-  std::optional<typename N::Record> record;
-  std::optional<typename N::Fact> fact;
-};
-
-template <class N>
-struct ProcessEffects {};
-template <ProcessNode N>
-struct ProcessEffects<N> {
-  List<FileOutput<N>> filed;
-  bool exits = false;                         // the step's other effects are dropped
-  std::optional<typename N::Fact> last_fact;  // announced even if the process exits
-};
-
-// The contents of one file. The driver decides when records are durable, and which survive a crash.
-template <class N>
-struct File {
-  List<typename N::Record> stored;  // acknowledged by the disk
-  Queue<FileOutput<N>> pending;     // empty, or begins with a record
-
-  // The first `count` records are durable. The node's `Stored` announces the facts of each record, and the waiting
-  // facts follow in their original order.
-  template <class Announce>
-  void Store(std::uint64_t count, N& node, Announce&& announce) {
-    for (; !pending.empty() && (pending.front().fact || stored.size() < count); pending.pop_front()) {
-      FileOutput<N>& output = pending.front();
-      if (output.fact) {
-        announce(*output.fact);
-      } else {
-        node.Stored(*output.record, announce);
-        stored.push_back(std::move(*output.record));
-      }
-    }
-  }
-};
 
 }  // namespace core

@@ -44,9 +44,6 @@ concept AlternativeOf = internal::kHolds<T, V>;
 namespace internal {
 
 template <class T>
-concept Frequent = T::kFrequent;
-
-template <class T>
 concept PlainValue = std::is_trivially_copyable_v<T> && std::is_nothrow_default_constructible_v<T>;
 
 // For each alternative, the standard library instantiates about ten functions each to copy, move, assign and visit a
@@ -76,13 +73,6 @@ struct Alternatives<std::variant<A...>, std::index_sequence<I...>> {
     ((PlainValue<A> && sizeof(A) < size ? void((place = I, size = sizeof(A))) : void()), ...);
     return place;
   }
-
-  // The alternative that declares `kFrequent`, or the number of alternatives if there is none.
-  static constexpr std::size_t kFrequent = [] {
-    std::size_t place = sizeof...(A);
-    ((Frequent<A> ? void(place = I) : void()), ...);
-    return place;
-  }();
 
   template <class To, std::size_t kPlace>
   static To MoveOne(Variant& from) {
@@ -164,9 +154,6 @@ constexpr bool NeedsDestructor(const std::optional<T>& value) {
 template <class Wide, class Narrow>
 Wide Widen(Narrow&& narrow) {
   using Alternatives = internal::Alternatives<std::remove_cvref_t<Narrow>>;
-  if constexpr (Alternatives::kFrequent < std::variant_size_v<std::remove_cvref_t<Narrow>>) {
-    if (const auto* held = std::get_if<Alternatives::kFrequent>(&narrow)) return Wide(*held);
-  }
   if constexpr (std::is_same_v<Narrow, std::remove_cvref_t<Narrow>>) {
     return Alternatives::template kMove<Wide>[narrow.index()](narrow);
   } else {

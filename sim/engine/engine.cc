@@ -212,11 +212,9 @@ void Engine::RecordCause(const Event& event) {
   if (event.kind != kWorked) last_event_ = event;
 }
 
-void Engine::RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Append append, const void* content) {
+void Engine::RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Append append, const core::Any& content) {
   if (!packets_) return;
-  std::string text;
-  append(text, content);
-  packets_->Send(from, to, std::move(text), content, now(), physics_.network.counts());
+  packets_->Send(from, to, core::TextOf(append, content), content, now(), physics_.network.counts());
 }
 
 void Engine::RecordCopy(EventKind kind, std::uint32_t slot, core::TrueTime arrival) {

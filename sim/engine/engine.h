@@ -1,8 +1,7 @@
-// Engine: the protocol-independent part of a world. It handles faults, crashes and restarts, the nodes' inboxes, the
-// clients and the end of the storm.
+// Engine: the part of a world that needs no node's values. It handles faults, crashes and restarts, the nodes' inboxes,
+// the clients and the end of the storm.
 //
-// A world is an engine with nodes (world.h). The engine reaches the nodes through `NodeControl`. It is therefore
-// compiled once, and only the code that handles a protocol's own types is compiled per protocol.
+// A world is an engine with nodes (world.h). The engine reaches the nodes through `NodeControl`.
 #pragma once
 
 #include <cstddef>
@@ -25,7 +24,8 @@
 #include "protocols/core/types.h"
 #include "sim/engine/client_group.h"
 #include "sim/engine/inbox.h"
-#include "sim/engine/machine_node.h"
+#include "sim/engine/machines.h"
+#include "sim/engine/nodes.h"
 #include "sim/engine/scheduler.h"
 #include "sim/faults/fault.h"
 #include "sim/faults/fault_effects.h"
@@ -47,13 +47,7 @@
 
 namespace sim {
 
-// The shape of a cluster: nodes 0 to members-1 are the cluster, the others its applications.
-struct Shape {
-  std::uint32_t members = 0;
-  std::uint32_t nodes = 0;
-};
-
-// The type-erased interface to a world's nodes and its observer.
+// The engine's interface to a world's nodes and its observer.
 class NodeControl {
  public:
   // The names of the protocol's fact types or message types.
@@ -284,7 +278,7 @@ class Engine {
   // Call these only if causes are recorded. `append` writes the text of `content`.
   void RecordCause(const Event& event);
   [[gnu::cold]] void RecordSend(std::uint32_t from, std::uint32_t to, core::internal::Append append,
-                                const void* content);
+                                const core::Any& content);
   [[gnu::cold]] void RecordCopy(EventKind kind, std::uint32_t slot, core::TrueTime arrival);
   [[gnu::cold]] void RecordDelivery(const Event& event);
   // This one may always be called.

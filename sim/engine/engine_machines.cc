@@ -1,4 +1,4 @@
-// The engine's services to nodes that are whole machines (machine_node.h).
+// The engine's services to nodes that are whole machines (machines.h).
 #include <algorithm>
 
 #include "protocols/core/fingerprint.h"

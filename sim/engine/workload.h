@@ -5,26 +5,15 @@
 // continues until one request that it sent after the storm has been served: its probe.
 #pragma once
 
-#include <concepts>
 #include <cstdint>
 #include <optional>
 
 #include "protocols/core/chooser.h"
-#include "protocols/core/clients.h"
 #include "protocols/core/facts.h"
 #include "protocols/core/types.h"
 #include "sim/plan.h"
 
 namespace sim {
-
-// A protocol whose clients derive a session mark from their replies, including refusals, and attach it to their next
-// request.
-template <class N>
-concept MarksSessions = requires(typename N::Request& request, const typename N::Reply& reply,
-                                 const core::ClientMark& mark) {
-  { core::ClientsOf<N>::MarkAfter(mark, reply) } -> std::same_as<core::ClientMark>;
-  core::ClientsOf<N>::CarryMark(request, mark);
-};
 
 struct Client {
   std::uint64_t sequence = 0;           // of the last request
@@ -34,7 +23,7 @@ struct Client {
   std::optional<std::uint32_t> target;  // the node that answered last
   std::uint64_t draws = 0;
   std::size_t replayed = 0;  // index in WorkloadPlan::sent, if set: earlier entries are done
-  core::ClientMark mark;     // see MarksSessions
+  core::ClientMark mark;     // see core::MarksSessions
   // The last request's operation on the store, if its protocol describes it. Unset for an order.
   std::optional<facts::Operation> function;
   std::uint64_t losses = 0;               // Engine::Losses, when it sent the last request

@@ -1,9 +1,9 @@
 // Fault: a kind of failure that affects some victims during a window of time.
 //
-// Each kind is one file in sim/faults/ that defines a FaultKind named like the file; the build collects them. A kind
-// changes the physics when its window begins and undoes the change when the window ends. Its effects on packets, syncs
-// and processes are counted under its name, and a kind without effects is reported. A kind that acts during its window
-// schedules ticks.
+// Each kind is one file in sim/faults/kinds/ that defines a FaultKind named like the file; the build collects them. A
+// kind changes the physics when its window begins and undoes the change when the window ends. Its effects on packets,
+// syncs and processes are counted under its name, and a kind without effects is reported. A kind that acts during its
+// window schedules ticks.
 //
 // Each parameter declares its form, its limits and the range that a swarm draws from, so a kind needs no validation
 // code. Parameters are parsed when a window begins, and the kind accesses them by position.
@@ -228,7 +228,7 @@ struct FaultKind {
   FaultTraits traits{};
 };
 
-// Sorted by name. The table is generated from the files of sim/faults/.
+// Sorted by name. The table is generated from the files of sim/faults/kinds/.
 const std::vector<const FaultKind*>& FaultKinds();
 // The kind's index in FaultKinds(), or -1.
 int FindFaultKind(std::string_view name);
@@ -251,9 +251,6 @@ std::optional<std::string_view> PlaceOf(const FaultKind& kind, const std::vector
 
 // The key and value of the kSetting parameter, such as "election_timeout=1s..2s"; nullopt: the kind has none.
 std::optional<core::Parameter> SettingOf(const FaultKind& kind, const std::vector<core::Parameter>& params);
-
-// The parameter changes that operators make in the plan, not sorted by time.
-std::vector<core::Parameter> Revisions(const Plan& plan);
 
 // The windows of a storm, sorted by their beginning. A quiet period ends the open windows and removes those that would
 // begin in it; the others are unchanged. Victims are chosen only when a window begins, since some are chosen by role.

@@ -10,7 +10,7 @@
 namespace sim {
 namespace {
 
-using Nodes = core::List<std::uint32_t>;
+using NodeList = core::List<std::uint32_t>;
 
 std::size_t SizeOfSide(PartitionShape shape, std::size_t nodes, const Draws& draw) {
   switch (shape) {
@@ -27,10 +27,10 @@ std::size_t SizeOfSide(PartitionShape shape, std::size_t nodes, const Draws& dra
 
 // Chooses uniformly among the proper subsets that contain the first node. Each such subset corresponds to one division
 // into two sides. Beyond 63 nodes it tosses a coin for each node, which puts all on one side once in 2^63 times.
-Nodes UniformSide(const Nodes& nodes, const Draws& draw) {
+NodeList UniformSide(const NodeList& nodes, const Draws& draw) {
   constexpr std::size_t kMostBits = 62;
   const std::size_t others = nodes.size() - 1;
-  Nodes side{nodes.front()};
+  NodeList side{nodes.front()};
   if (others > kMostBits) {
     for (std::size_t i = 1; i < nodes.size(); ++i) {
       if (draw(2) == 0) side.push_back(nodes[i]);
@@ -47,18 +47,18 @@ Nodes UniformSide(const Nodes& nodes, const Draws& draw) {
 
 }  // namespace
 
-void ShuffleRest(Nodes& nodes, const Draws& draw) {
+void ShuffleRest(NodeList& nodes, const Draws& draw) {
   for (std::size_t left = nodes.size(); left > 2; --left) std::swap(nodes[left - 1], nodes[1 + draw(left - 1)]);
 }
 
-Division Divide(PartitionShape shape, Nodes nodes, const Draws& draw) {
+Division Divide(PartitionShape shape, NodeList nodes, const Draws& draw) {
   CHECK(!nodes.empty());
   if (shape == PartitionShape::kUniformPartition) return {UniformSide(nodes, draw), {}};
   ShuffleRest(nodes, draw);
   if (shape == PartitionShape::kBridge) {
     const auto half = static_cast<std::ptrdiff_t>(std::max<std::size_t>(1, (nodes.size() - 1) / 2));
     if (nodes.size() == 1) return {nodes, {}};
-    return {Nodes(nodes.begin() + 1, nodes.begin() + 1 + half), {nodes.front()}};
+    return {NodeList(nodes.begin() + 1, nodes.begin() + 1 + half), {nodes.front()}};
   }
   if (shape == PartitionShape::kSpur && nodes.size() > 1) return {{nodes[0]}, {nodes[1]}};
   nodes.resize(SizeOfSide(shape, nodes.size(), draw));
@@ -67,7 +67,7 @@ Division Divide(PartitionShape shape, Nodes nodes, const Draws& draw) {
 
 // Node i receives from the nodes i - before .. i + after of the ring. These ranges are all different, because they
 // begin at different nodes and none covers the whole ring.
-core::List<Edge> CutRing(const Nodes& nodes) {
+core::List<Edge> CutRing(const NodeList& nodes) {
   const std::size_t size = nodes.size();
   const std::size_t majority = core::Majority(static_cast<std::uint32_t>(size));
   const std::size_t before = (majority - 1) / 2;
@@ -80,7 +80,7 @@ core::List<Edge> CutRing(const Nodes& nodes) {
   return size < 3 ? core::List<Edge>{} : cut;
 }
 
-core::List<Edge> CutSpurs(const Nodes& nodes) {
+core::List<Edge> CutSpurs(const NodeList& nodes) {
   const std::size_t majority = core::Majority(static_cast<std::uint32_t>(nodes.size()));
   core::List<Edge> cut;
   for (std::size_t spur = majority; spur < nodes.size(); ++spur) {

@@ -87,7 +87,7 @@ struct MachineOrder {
   core::Duration lasts{};
 };
 
-// The faults of a whole machine (sim/engine/machine_node.h). It clears `outage`, `wiped` and `orders` when it has acted
+// The faults of a whole machine (sim/engine/machines.h). It clears `outage`, `wiped` and `orders` when it has acted
 // on them.
 struct MachineFaults {
   bool powered = true;

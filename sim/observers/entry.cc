@@ -115,8 +115,8 @@ Entry EntryOf(const EntrySource& source) {
               .count = source.count,
               .type = source.type};
   const EntrySource::Value& value = source.value;
-  if (value.append != nullptr) value.append(entry.content, value.place);
-  if (value.copy != nullptr) entry.detail = value.copy(value.place);
+  if (value.append != nullptr) value.append(entry.content, value.held->value());
+  if (value.is_detail) entry.detail = *value.held;
   return entry;
 }
 

@@ -6,6 +6,7 @@
 #include <string>
 #include <string_view>
 
+#include "protocols/core/erased/any.h"
 #include "protocols/core/text.h"
 #include "protocols/core/types.h"
 
@@ -73,7 +74,7 @@ struct Entry {
   std::uint64_t total = 0;
   std::string_view type{};
   std::string content{};  // the text of a value
-  std::any detail{};      // a SyncDetail; or, of machines (machine_node.h), a copy of that value or a program's act
+  std::any detail{};      // a SyncDetail; or, of machines (machines.h), that value as a core::Any, or a program's act
   const Phrase* phrase = nullptr;
 
   [[nodiscard]] bool is_delivery() const {
@@ -87,12 +88,12 @@ std::string TextOf(const Entry& entry);
 // As an explanation has it: "n2 hears from n1: Vote{t3 yes}".
 std::string WordsOf(const Entry& entry);
 
-// An entry whose value has no text yet. It is cheap to compile, which counts because every world has its own copy.
+// An entry whose value has no text yet.
 struct EntrySource {
   struct Value {
-    const void* place = nullptr;
+    const core::Any* held = nullptr;
     core::internal::Append append = nullptr;
-    std::any (*copy)(const void* place) = nullptr;
+    bool is_detail = false;  // the entry gets a copy
   };
   Entry::Kind kind{};
   std::uint32_t node = 0;
@@ -105,16 +106,5 @@ struct EntrySource {
   const void* fact = nullptr;  // a value of that type
 };
 Entry EntryOf(const EntrySource& source);
-inline Entry EntryOf(Entry entry) { return entry; }
-
-// The argument of an observer's Note. `make` returns an Entry or its source. Calling the whole gives the line of text.
-template <class Make>
-struct Noted {
-  Make make;
-  [[nodiscard]] Entry entry() const { return EntryOf(make()); }
-  std::string operator()() const { return TextOf(entry()); }
-};
-template <class Make>
-Noted(Make) -> Noted<Make>;
 
 }  // namespace sim

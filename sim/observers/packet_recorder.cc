@@ -2,7 +2,7 @@
 
 namespace sim {
 
-void PacketRecorder::Send(std::uint32_t from, std::uint32_t to, std::string text, const void* content,
+void PacketRecorder::Send(std::uint32_t from, std::uint32_t to, std::string text, const core::Any& content,
                           core::Duration now, const MessageCounts& counts) {
   EndSend(counts);
   packets_.push_back({.from = from, .to = to, .sent = event_, .end = now, .text = std::move(text)});

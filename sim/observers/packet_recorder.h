@@ -12,6 +12,7 @@
 #include <utility>
 #include <vector>
 
+#include "protocols/core/erased/any.h"
 #include "protocols/core/types.h"
 #include "sim/observers/timeline.h"
 #include "sim/report.h"
@@ -22,10 +23,10 @@ namespace sim {
 class PacketRecorder {
  public:
   // Gives Timeline::Packet::with_span for a packet's content.
-  void MarkWith(std::function<std::string_view(const void* content)> mark) { mark_ = std::move(mark); }
+  void MarkWith(std::function<std::string_view(const core::Any& content)> mark) { mark_ = std::move(mark); }
 
   // The current event sends a packet. `counts` are the network's counts before the send.
-  void Send(std::uint32_t from, std::uint32_t to, std::string text, const void* content, core::Duration now,
+  void Send(std::uint32_t from, std::uint32_t to, std::string text, const core::Any& content, core::Duration now,
             const MessageCounts& counts);
   // A copy of that packet is in flight. A packet without a copy is lost, and the change in the counts shows how.
   void Carry(std::size_t kind, std::uint32_t slot, core::Duration arrival);
@@ -41,7 +42,7 @@ class PacketRecorder {
  private:
   void EndSend(const MessageCounts& counts);
 
-  std::function<std::string_view(const void* content)> mark_;
+  std::function<std::string_view(const core::Any& content)> mark_;
   std::uint64_t event_ = 0;
   std::vector<Timeline::Packet> packets_;
   std::optional<MessageCounts> before_send_;         // while the last packet has no copy

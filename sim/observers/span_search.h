@@ -4,67 +4,22 @@
 // events, and a change is then known only within a period. A second search looks at each event of those periods.
 #pragma once
 
-#include <algorithm>
 #include <cstdint>
 #include <map>
-#include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "protocols/core/erased/node_type.h"
 #include "protocols/core/fingerprint.h"
-#include "protocols/core/host.h"
-#include "protocols/core/text.h"
 
 namespace sim {
-namespace internal {
 
-class Watched;
-
-struct SpanPlaces {
-  struct Field {
-    std::string name;  // "store.traces"
-    // It also has the ids of requests, so it may only buffer their spans.
-    bool has_exports = false, has_queries = false;
-    auto operator<=>(const Field&) const = default;
-  };
-  std::vector<Field> fields{};
-  std::uint64_t visited = 0;                                          // spans, in all fields
-  std::vector<std::pair<std::uint64_t, std::string_view>> records{};  // number and type
-  std::uint64_t first_record = 0, end_of_records = 0;                 // of the journal
-};
-
-// The name of the message's or record's type. Empty: it does not have the span.
-template <class N, class Variant>
-std::string_view TypeWithSpan([[maybe_unused]] const Variant& value, [[maybe_unused]] const core::Fingerprint& span) {
-  if constexpr (requires { requires N::kSeeksSpans; }) {
-    if (N::HasSpan(value, span)) return core::kTypeNames<Variant>[value.index()];
-  }
-  return {};
-}
-
-// Has the records from number `first` on.
-template <class N>
-[[gnu::cold]] SpanPlaces PlacesOfSpan([[maybe_unused]] const core::Host<N>& host,
-                                      [[maybe_unused]] const core::Fingerprint& span,
-                                      [[maybe_unused]] std::uint64_t first, [[maybe_unused]] bool in_fields) {
-  SpanPlaces places;
-  if constexpr (requires { requires N::kSeeksSpans; }) {
-    places = {.first_record = host.dropped, .end_of_records = host.written()};
-    for (std::uint64_t number = std::max(first, host.dropped); number < host.written(); ++number) {
-      if (const std::string_view type = TypeWithSpan<N>(host.journal[number - host.dropped], span); !type.empty())
-        places.records.emplace_back(number, type);
-    }
-    if (in_fields) host.node.substrate.FindSpan(span, places);
-  }
-  return places;
-}
-
-}  // namespace internal
+class World;
 
 class SpanSearch {
  public:
-  using Field = internal::SpanPlaces::Field;
+  using Field = core::SpanFields::Field;
   // From this event on, exactly these fields of the node have the span.
   struct Holding {
     std::uint64_t event = 0;
@@ -91,7 +46,7 @@ class SpanSearch {
   // A message has brought the span to this node, so the current event deserves a look.
   void Expect(std::uint32_t node) { nodes_[node].next_look = 0; }
   // After the start, and after each event.
-  void Note(internal::Watched& watched);
+  void Note(const World& world);
 
   [[nodiscard]] const std::vector<Holding>& holdings() const { return holdings_; }
   [[nodiscard]] const std::vector<Record>& records() const { return records_; }
@@ -107,7 +62,7 @@ class SpanSearch {
     bool is_up = true;
   };
 
-  void NoteNode(std::uint32_t node, Known& known, internal::Watched& watched);
+  void NoteNode(std::uint32_t node, Known& known, const World& world);
 
   core::Fingerprint span_;
   std::vector<Period> exact_;

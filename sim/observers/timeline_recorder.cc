@@ -76,10 +76,11 @@ std::uint64_t FollowedFrom(std::size_t bytes, std::uint64_t last_event, const Ti
 }
 
 // Finds the innermost nodes. A member with the same facts as its parent is the parent's main part, and does not count.
-void FindInnerNodes(const std::string& prefix, const StructType& parent, std::vector<Timeline::InnerNode>& found) {
-  for (const FieldType& field : std::span(parent.types, parent.fields)) {
+void FindInnerNodes(const std::string& prefix, const core::StructType& parent,
+                    std::vector<Timeline::InnerNode>& found) {
+  for (const core::FieldType& field : parent.fields) {
     if (field.inner == nullptr) continue;
-    const StructType& type = *field.inner;
+    const core::StructType& type = *field.inner;
     const std::string path = prefix + std::string(field.name);
     const std::size_t before = found.size();
     FindInnerNodes(path + ".", type, found);
@@ -102,10 +103,10 @@ bool SendsBeforeSync(const Physics& physics, std::uint32_t node, Timeline::Kind 
 
 }  // namespace
 
-TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const TimelineOptions& options,
+TimelineRecorder::TimelineRecorder(World& world, Recorder& recorder, Shape shape, const TimelineOptions& options,
                                    std::uint64_t last_event)
-    : watched_(watched),
-      engine_(watched.engine()),
+    : world_(world),
+      recorder_(recorder),
       options_(options),
       last_event_(options.whole ? 0 : last_event),
       led_(shape.nodes),
@@ -113,33 +114,37 @@ TimelineRecorder::TimelineRecorder(Watched& watched, Shape shape, const Timeline
       known_(shape.nodes),
       journals_(shape.nodes),
       outputs_(shape.nodes) {
-  engine_.KeepPackets();
+  world_.KeepPackets();
   // A run with spans has no clients, so all of its packets are messages.
-  if (options.span)
-    engine_.packets().MarkWith([this](const void* message) { return watched_.TypeWith(message, *options_.span); });
+  if (options.span) {
+    world_.packets().MarkWith([&type = world.type(), span = *options.span](const core::Any& message) {
+      const core::SpanTest has_span = type.messages[message.place()].has_span;
+      return has_span != nullptr && has_span(message.value(), span) ? type.message_names[message.place()] : "";
+    });
+  }
   // A picture limits its run to the known length.
   constexpr std::uint64_t kMostReserved = 2'100'000;
   if (last_event <= kMostReserved) timeline_.events.reserve(last_event + 1);
   timeline_.nodes = shape.nodes;
-  timeline_.clients = engine_.physics().network.endpoints() - shape.nodes;
+  timeline_.clients = world_.physics().network.endpoints() - shape.nodes;
   timeline_.changes_from = options.fields_from_event;
   last_request_.resize(timeline_.clients);
-  DescribeFields("", watched.node_type(), fields_);
+  DescribeFields("", *world.type().fields, fields_);
   for (const Field& field : fields_) timeline_.fields.push_back(field.name);
-  FindInnerNodes("", watched.node_type(), timeline_.inner_nodes);
-  elects_ = std::ranges::any_of(watched.Announced(), [](const auto& fact) { return fact.first == "LeaderElected"; });
+  FindInnerNodes("", *world.type().fields, timeline_.inner_nodes);
+  elects_ = std::ranges::count(world.type().fact_names, "LeaderElected") > 0;
 }
 
 void TimelineRecorder::Note() {
   NoteEvent();
   NoteSends();
-  engine_.packets().EndEvent(engine_.physics().network.counts());
+  world_.packets().EndEvent(world_.physics().network.counts());
   const bool everywhere = event() == 0 || event() == timeline_.changes_from;
-  const auto [first, last] = everywhere ? std::pair{std::uint32_t{0}, timeline_.nodes} : engine_.touched();
+  const auto [first, last] = everywhere ? std::pair{std::uint32_t{0}, timeline_.nodes} : world_.touched();
   for (std::uint32_t node = first; node < last; ++node) {
     NoteState(node);
     NoteJournal(node);
-    if (event() < timeline_.changes_from || watched_.crashed == node) continue;
+    if (event() < timeline_.changes_from || world_.crashed() == node) continue;
     NoteFields(node);
     if (options_.outputs) NoteOutputs(node);
   }
@@ -151,40 +156,40 @@ void TimelineRecorder::Note() {
 }
 
 Timeline TimelineRecorder::Take() {
-  timeline_.packets = engine_.packets().Take();
+  timeline_.packets = world_.packets().Take();
   for (Timeline::Packet& packet : timeline_.packets) {
     if (packet.delivered == 0) continue;
     const core::Duration delay = packet.end - timeline_.events[packet.sent].time;
-    packet.slow = delay / 2 > engine_.physics().network.LongestLatencyOf(packet.from, packet.to);
+    packet.slow = delay / 2 > world_.physics().network.LongestLatencyOf(packet.from, packet.to);
   }
   return std::move(timeline_);
 }
 
 void TimelineRecorder::NoteEvent() {
   Timeline::Event& noted = timeline_.events.emplace_back();
-  noted.time = engine_.now();
+  noted.time = world_.now();
   if (event() == 0) {
     noted.places.resize(timeline_.nodes);
     std::iota(noted.places.begin(), noted.places.end(), 0U);
     noted.entries.push_back({Entry::Kind::kRunStarts});
   } else {
-    noted.kind = TimelineKindOf(static_cast<EventKind>(engine_.last_event().kind));
-    noted.places = engine_.PlacesOf(engine_.last_event());
+    noted.kind = TimelineKindOf(static_cast<EventKind>(world_.last_event().kind));
+    noted.places = world_.PlacesOf(world_.last_event());
     std::ranges::sort(noted.places);
     noted.places.erase(std::unique(noted.places.begin(), noted.places.end()), noted.places.end());
   }
-  std::vector<Entry>& entries = watched_.recorder().entries;
+  std::vector<Entry>& entries = recorder_.entries;
   noted.entries.insert(noted.entries.end(), std::move_iterator(entries.begin()), std::move_iterator(entries.end()));
   entries.clear();
   if (noted.entries.empty())
     noted.entries.push_back(
-        {engine_.last_event().kind == kClosing ? Entry::Kind::kClosingBegins : Entry::Kind::kNothing});
+        {world_.last_event().kind == kClosing ? Entry::Kind::kClosingBegins : Entry::Kind::kNothing});
   if (!options_.lines) return;
   for (const Entry& entry : noted.entries) noted.lines.push_back(TextOf(entry));
 }
 
 void TimelineRecorder::NoteJournal(std::uint32_t node) {
-  const Disk& disk = engine_.physics().disks[node];
+  const Disk& disk = world_.physics().disks[node];
   KnownJournal& known = journals_[node];
   for (Entry& entry : timeline_.events.back().entries) {
     if (entry.kind != Entry::Kind::kSynced || core::Number(entry.node) != node) continue;
@@ -196,8 +201,8 @@ void TimelineRecorder::NoteJournal(std::uint32_t node) {
 
 void TimelineRecorder::NoteSends() {
   const Timeline::Kind kind = timeline_.events.back().kind;
-  for (Timeline::Packet& packet : engine_.packets().SentInEvent())
-    packet.before_sync = packet.from < timeline_.nodes && SendsBeforeSync(engine_.physics(), packet.from, kind);
+  for (Timeline::Packet& packet : world_.packets().SentInEvent())
+    packet.before_sync = packet.from < timeline_.nodes && SendsBeforeSync(world_.physics(), packet.from, kind);
 }
 
 void TimelineRecorder::NoteState(std::uint32_t node) {
@@ -208,18 +213,18 @@ void TimelineRecorder::NoteState(std::uint32_t node) {
 }
 
 std::string TimelineRecorder::StateOf(std::uint32_t node) {
-  const Physics& physics = engine_.physics();
+  const Physics& physics = world_.physics();
   const Process& process = physics.processes[node];
   // Roles tracks only one leader. A deposed leader still acts as one until it learns of a later epoch or crashes.
   if (physics.roles.leader == node) led_[node] = physics.roles.epoch[node];
   if (!process.up()) led_[node].reset();
-  if (process.halted || watched_.crashed == node) return "halted";
+  if (process.halted || world_.crashed() == node) return "halted";
   if (!process.up()) return "down";
   if (process.pauses > 0) return "paused";
   if (physics.network.ClassOf(0, node) == LinkClass::kClient) return "client program";
   if (node >= physics.first_application()) return "application";
   if (node >= physics.members) return "up";
-  if (const std::string_view own = watched_.StateName(node); !own.empty()) return Hyphenated(own);
+  if (const std::string_view own = world_.StateName(node); !own.empty()) return Hyphenated(own);
   if (physics.roles.in_doubt[node] != 0) return "in doubt";
   if (!elects_) return "up";
   if (led_[node] == physics.roles.epoch[node]) return "leader";
@@ -228,7 +233,7 @@ std::string TimelineRecorder::StateOf(std::uint32_t node) {
 
 void TimelineRecorder::NoteFields(std::uint32_t node) {
   std::vector<const void*> places;
-  FindFields(watched_.node_type(), watched_.node(node), places);
+  FindFields(*world_.type().fields, world_.hosts()[node].node->value(), places);
   known_[node].resize(fields_.size());
   for (std::uint32_t i = 0; i < fields_.size(); ++i) NoteField(node, i, places[i]);
 }
@@ -257,10 +262,16 @@ std::string TimelineRecorder::DifferenceTo(const std::string& text, KnownField& 
 }
 
 void TimelineRecorder::NoteOutputs(std::uint32_t node) {
+  if (world_.has_machines()) return;
   NodeOutputs& before = outputs_[node];
   const bool joins_late = event() > 0 && event() == timeline_.changes_from;
-  NodeOutputs now = watched_.Outputs(node, joins_late ? UINT64_MAX : before.written);
-  for (std::string& record : now.records) timeline_.writes.push_back({event(), node, std::move(record)});
+  const core::Host& host = world_.hosts()[node];
+  NodeOutputs now{host.written()};
+  for (std::uint64_t number = std::max(before.written, host.dropped); !joins_late && number < now.written; ++number)
+    timeline_.writes.push_back({event(), node, world_.type().TextOfRecord(host.journal[number - host.dropped])});
+  for (const TimerSlot& slot : world_.timers(node).slots) {
+    if (slot.armed) now.timers.emplace_back(world_.type().TextOfTimer(slot.timer.value()), slot.due);
+  }
   for (const auto& [timer, due] : before.timers) {
     if (std::ranges::count(now.timers, timer, &decltype(now.timers)::value_type::first) == 0)
       timeline_.timers.push_back({event(), node, timer});
@@ -273,8 +284,8 @@ void TimelineRecorder::NoteOutputs(std::uint32_t node) {
 }
 
 void TimelineRecorder::NoteFaults() {
-  const std::vector<ActiveFault>& windows = engine_.windows();
-  const Event& last = engine_.last_event();
+  const std::vector<ActiveFault>& windows = world_.windows();
+  const Event& last = world_.last_event();
   open_fault_.resize(windows.size());
   for (std::size_t i = 0; i < windows.size(); ++i) {
     const ActiveFault& active = windows[i];
@@ -297,7 +308,7 @@ void TimelineRecorder::NoteFaults() {
 
 void TimelineRecorder::NoteCuts() {
   constexpr std::uint32_t kMostEndpoints = 256;  // with more, the links would outweigh the rest of the timeline
-  const Network& network = engine_.physics().network;
+  const Network& network = world_.physics().network;
   const std::uint32_t endpoints = network.endpoints() <= kMostEndpoints ? network.endpoints() : timeline_.nodes;
   if (endpoints > kMostEndpoints) return;
   Timeline::Cut cut{{event()}, {}};
@@ -315,7 +326,7 @@ void TimelineRecorder::NoteCuts() {
 
 // An event changes at most one of the counts, and happens at the client concerned.
 void TimelineRecorder::NoteRequests() {
-  const RequestCounts& now = engine_.requests();
+  const RequestCounts& now = world_.requests();
   const RequestCounts before = std::exchange(requests_, now);
   Timeline::Ending ending = Timeline::Ending::kOpen;
   if (now.answered > before.answered) ending = Timeline::Ending::kAnswered;

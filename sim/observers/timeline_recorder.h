@@ -9,22 +9,24 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/types.h"
+#include "sim/engine/world.h"
 #include "sim/observers/timeline.h"
 #include "sim/observers/trail.h"
 #include "sim/report.h"
-#include "sim/run.h"
 
 namespace sim::internal {
 
 class TimelineRecorder {
  public:
-  // Construct before the world starts. The world's watcher must keep a recording. `last_event`: 0 follows
+  // Construct before the world starts. It must record into `recorder`. `last_event`: 0 follows
   // fields of any size throughout.
-  TimelineRecorder(Watched& watched, Shape shape, const TimelineOptions& options, std::uint64_t last_event = 0);
+  TimelineRecorder(World& world, Recorder& recorder, Shape shape, const TimelineOptions& options,
+                   std::uint64_t last_event = 0);
 
   // After the start, and after each event.
   void Note();
@@ -42,6 +44,12 @@ class TimelineRecorder {
     std::uint64_t first = 0;                   // record
   };
 
+  // A node's messages and facts are known from the events.
+  struct NodeOutputs {
+    std::uint64_t written = 0;                                     // records, in all
+    std::vector<std::pair<std::string, core::TrueTime>> timers{};  // that are set, each with the time when it is due
+  };
+
   void NoteEvent();
   void NoteJournal(std::uint32_t node);
   void NoteSends();
@@ -54,10 +62,10 @@ class TimelineRecorder {
   void NoteFaults();
   void NoteCuts();
   void NoteRequests();
-  std::uint64_t event() const { return engine_.events(); }
+  std::uint64_t event() const { return world_.events(); }
 
-  Watched& watched_;
-  Engine& engine_;
+  World& world_;
+  Recorder& recorder_;
   const TimelineOptions options_;
   const std::uint64_t last_event_;
   Timeline timeline_;

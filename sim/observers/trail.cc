@@ -1,13 +1,12 @@
 #include "sim/observers/trail.h"
 
-#include "sim/engine/engine.h"
+#include "sim/engine/world.h"
 
 namespace sim {
 namespace internal {
 
-void DescribeFields(const std::string& prefix, const StructType& type, std::vector<Field>& fields) {
-  for (std::size_t i = 0; i < type.fields; ++i) {
-    const FieldType& field = type.types[i];
+void DescribeFields(const std::string& prefix, const core::StructType& type, std::vector<Field>& fields) {
+  for (const core::FieldType& field : type.fields) {
     const std::string path = prefix + std::string(field.name);
     if (field.inner != nullptr) {
       DescribeFields(path + ".", *field.inner, fields);
@@ -17,12 +16,12 @@ void DescribeFields(const std::string& prefix, const StructType& type, std::vect
   }
 }
 
-void FindFields(const StructType& type, const void* value, std::vector<const void*>& places) {
+void FindFields(const core::StructType& type, const void* value, std::vector<const void*>& places) {
   std::array<const void*, core::kMaxFields> fields;
   type.find(value, fields.data());
-  for (std::size_t i = 0; i < type.fields; ++i) {
-    if (type.types[i].inner != nullptr) {
-      FindFields(*type.types[i].inner, fields[i], places);
+  for (std::size_t i = 0; i < type.fields.size(); ++i) {
+    if (type.fields[i].inner != nullptr) {
+      FindFields(*type.fields[i].inner, fields[i], places);
     } else {
       places.push_back(fields[i]);
     }
@@ -42,37 +41,36 @@ std::string Brief(const Field& field, const void* place, std::size_t longest) {
 
 namespace {
 
-ChangeRecorder RecorderOf(const StructType& type, const void* fresh, std::size_t nodes) {
+ChangeRecorder RecorderOf(const World& world) {
   std::vector<Field> fields;
-  DescribeFields("", type, fields);
+  DescribeFields("", *world.type().fields, fields);
   std::vector<const void*> places;
-  FindFields(type, fresh, places);
-  return {std::move(fields), places, nodes};
+  FindFields(*world.type().fields, world.hosts().front().node->value(), places);
+  return {std::move(fields), places, world.hosts().size()};
 }
 
 }  // namespace
+}  // namespace internal
 
-AnyTrailRecorder::AnyTrailRecorder(const StructType& type, const void* fresh, std::size_t nodes, bool whole)
-    : type_(&type), nodes_(nodes), changes_(RecorderOf(type, fresh, nodes)), whole_(whole) {}
+TrailRecorder::TrailRecorder(const World& world, bool whole) : changes_(internal::RecorderOf(world)), whole_(whole) {}
 
-void AnyTrailRecorder::Note(const Engine& world, absl::FunctionRef<const void*(std::uint32_t)> node) {
+void TrailRecorder::Note(const World& world) {
   const std::uint64_t event = world.events();
   if (event > Trail::kMostMarks && !whole_) return;
   if (event > 0) changes_.trail.marks.push_back(static_cast<std::uint16_t>(world.digest().state.Finished().high >> 48));
   if (full_) return;
-  const auto [first, last] = event == 0 ? std::pair<std::uint32_t, std::uint32_t>(0, nodes_) : world.touched();
+  const auto [first, last] =
+      event == 0 ? std::pair<std::uint32_t, std::uint32_t>(0, world.hosts().size()) : world.touched();
   for (std::uint32_t touched = first; touched < last; ++touched) {
-    if (node(touched) == nullptr) continue;  // it has crashed
+    if (world.crashed() == touched) continue;
     places_.clear();
-    FindFields(*type_, node(touched), places_);
+    internal::FindFields(*world.type().fields, world.hosts()[touched].node->value(), places_);
     changes_.Note(event, world.now(), touched, places_);
   }
   full_ = !changes_.EndEvent(event, whole_);
 }
 
-Trail AnyTrailRecorder::Take() { return std::move(changes_.trail); }
-
-}  // namespace internal
+Trail TrailRecorder::Take() { return std::move(changes_.trail); }
 
 ChangeRecorder::ChangeRecorder(std::vector<internal::Field> fields, const std::vector<const void*>& places,
                                std::size_t nodes)

@@ -17,12 +17,9 @@ class Digest {
  public:
   core::Fingerprint state;
 
-  // Every message passes here. Flattening and working on a copy keep the state in registers between fields.
   template <class T>
-  [[gnu::flatten]] void Absorb(const T& value) {
-    core::Fingerprint next = state;
-    core::Absorb(next, value);
-    state = next;
+  void Absorb(const T& value) {
+    core::Absorb(state, value);
   }
 
   // Call after each event. Adds a rung (a checkpoint) every `stride_` events. When there are too many, every other rung

@@ -9,10 +9,10 @@ foreach(source ${BENCHMARKS})
   if(NOT name MATCHES "^(dissemination|memory)$")  # these have their own main
     target_link_libraries(${name}_benchmark PRIVATE benchmark::benchmark_main)
   endif()
-  if(name MATCHES "^(engine|consensus|messages)$")  # their worlds are compiled like those of the program
+  if(name STREQUAL messages)  # its node is compiled like those of the program
     target_compile_options(${name}_benchmark PRIVATE $<TARGET_PROPERTY:faultline_bindings,COMPILE_OPTIONS>)
   endif()
-  if(name STREQUAL "files")  # the history readers are part of the tools
+  if(name MATCHES "^(consensus|dissemination|engine|files|memory)$")  # these use the program's nodes or readers
     target_sources(${name}_benchmark PRIVATE $<TARGET_OBJECTS:faultline_bindings> $<TARGET_OBJECTS:faultline_tools>)
     target_link_libraries(${name}_benchmark PRIVATE faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
   endif()

@@ -15,9 +15,13 @@
 #include "protocols/consensus/multi_paxos.h"
 #include "protocols/consensus/raft.h"
 #include "protocols/consensus/zab.h"
-#include "sim/engine/world.h"
 #include "sim/run.h"
 #include "tests/benchmarks/support/allocations.h"
+#include "tests/harness/world.h"
+
+RUN_OF_PROGRAM(multi_paxos::Node);
+RUN_OF_PROGRAM(raft::Node);
+RUN_OF_PROGRAM(zab::Node);
 
 namespace {
 
@@ -49,23 +53,21 @@ enum Window : std::uint32_t { kOne = 1, kMany = 256 };
 template <class Node>
 class Load {
  public:
-  template <class Observer>
-  void Step(sim::World<Node>& world, Observer& observer) {
+  void Step(harness::World<Node>& world, sim::Observer& observer) {
     if (world.now() >= next_) Propose(world, observer);
     world.Step(observer);
   }
 
  private:
-  template <class Observer>
-  void Propose(sim::World<Node>& world, Observer& observer) {
+  void Propose(harness::World<Node>& world, sim::Observer& observer) {
     next_ += milliseconds(1);
     const std::optional<std::uint32_t> leader = world.physics().roles.leader;
     if (!leader) return;
     ++count_;
     typename Node::Request request;
     request.command = {machines::KeyValue::Operation::kPut, static_cast<std::uint32_t>(count_ % 16), count_};
-    world.Inject(*leader, {core::ClientId{static_cast<std::uint32_t>(count_ % 64)}, 1 + count_ / 64}, request,
-                 observer);
+    world.Inject(*leader, {core::ClientId{static_cast<std::uint32_t>(count_ % 64)}, 1 + count_ / 64},
+                 core::Any::Of(request), observer);
   }
 
   core::Duration next_{};
@@ -75,7 +77,7 @@ class Load {
 // A snapshot of the cluster's progress and cost so far.
 template <class Node>
 struct Marks {
-  explicit Marks(const sim::World<Node>& world)
+  explicit Marks(const harness::World<Node>& world)
       : events(world.events()),
         messages(world.physics().network.counts().delivered),
         allocations(benchmarks::Allocations()) {
@@ -94,9 +96,9 @@ void RunConsensus(benchmark::State& state, Window window, bool faults) {
   for (auto _ : state) {
     state.PauseTiming();
     ++options.seed;
-    invariants::Panel<Node> panel(invariants::NotPromised(config.Promises()));
-    sim::Watcher<invariants::Panel<Node>> watcher(panel, options);
-    sim::World<Node> world(MakePlan(faults), config, {5, 5}, options.seed);
+    tools::PanelChecker watcher(tools::AnnouncerOf(sim::TypeOfNode<Node>()),
+                                invariants::NotPromised(config.Promises()));
+    harness::World<Node> world(MakePlan(faults), config, {5, 5}, options.seed);
     Load<Node> load;
     world.Start(watcher);
     while (world.now() < kWarmUp) load.Step(world, watcher);
@@ -104,7 +106,7 @@ void RunConsensus(benchmark::State& state, Window window, bool faults) {
     state.ResumeTiming();
     while (world.now() < kEnd) load.Step(world, watcher);
     const Marks<Node> after(world);
-    if (panel.broken() != nullptr) state.SkipWithError(panel.broken()->monitor->violation.c_str());
+    if (watcher.broken().name != nullptr) state.SkipWithError(watcher.broken().violation->c_str());
     events += after.events - before.events;
     messages += after.messages - before.messages;
     allocations += after.allocations - before.allocations;

@@ -25,9 +25,12 @@
 #include "protocols/core/facts.h"
 #include "protocols/dissemination/causal_broadcast.h"
 #include "protocols/dissemination/gossip.h"
-#include "sim/engine/world.h"
 #include "sim/run.h"
 #include "tests/harness/in_child.h"
+#include "tests/harness/world.h"
+
+RUN_OF_PROGRAM(causal_broadcast::Node);
+RUN_OF_PROGRAM(gossip::Node);
 
 namespace {
 
@@ -51,13 +54,11 @@ struct Spread {
 };
 
 // Counts the updates that the nodes know, in addition to running the monitors.
-template <class Panel>
-struct Census : sim::Watcher<Panel> {
-  using sim::Watcher<Panel>::Watcher;
-  template <class Fact>
-  void OnFact(core::NodeId node, const Fact& fact) {
-    known += std::holds_alternative<facts::UpdateKnown>(fact);
-    sim::Watcher<Panel>::OnFact(node, fact);
+struct Census final : tools::PanelChecker {
+  using PanelChecker::PanelChecker;
+  void OnFact(core::NodeId node, const core::Any& fact) override {
+    known += fact.If<facts::UpdateKnown>() != nullptr;
+    PanelChecker::OnFact(node, fact);
   }
   std::uint64_t known = 0;
 };
@@ -75,31 +76,28 @@ double CpuSeconds() { return static_cast<double>(std::clock()) / CLOCKS_PER_SEC;
 
 // Writes the `number`th update. Each update gets its own node while there are enough nodes.
 template <class Node, class Observer>
-void Write(sim::World<Node>& world, std::uint64_t number, std::uint32_t nodes, Observer& observer) {
+void Write(harness::World<Node>& world, std::uint64_t number, std::uint32_t nodes, Observer& observer) {
   typename Node::Request request;
   request.command = {machines::KeyValue::Operation::kPut, static_cast<std::uint32_t>(number), number};
   world.Inject(static_cast<std::uint32_t>(number * 7919 % nodes),
-               {core::ClientId{static_cast<std::uint32_t>(number)}, 1}, request, observer);
+               {core::ClientId{static_cast<std::uint32_t>(number)}, 1}, core::Any::Of(request), observer);
 }
 
 template <class Node>
 void Measure(typename Node::Config config, std::uint64_t updates, Spread& spread) {
-  using Panel = invariants::Panel<Node>;
   const double began = CpuSeconds();
   config.nodes = spread.nodes;
   config.pause = {kRound - kRound / 10, kRound + kRound / 10};
   spread.updates = updates;
-  Panel panel(invariants::NotPromised(facts::PromiseOf(config)));
-  const sim::RunOptions options;
-  Census<Panel> census(panel, options);
-  sim::World<Node> world(MakePlan(spread.nodes), config, {spread.nodes, spread.nodes}, 1);
+  Census census(tools::AnnouncerOf(sim::TypeOfNode<Node>()), invariants::NotPromised(facts::PromiseOf(config)));
+  harness::World<Node> world(MakePlan(spread.nodes), config, {spread.nodes, spread.nodes}, 1);
   world.Start(census);
   while (world.now() < kWritten) world.Step(census);
   for (std::uint64_t number = 1; number <= updates; ++number) Write(world, number, spread.nodes, census);
   const std::uint64_t all = updates * spread.nodes;
-  while (census.known < all && panel.broken() == nullptr && world.Step(census)) {
+  while (census.known < all && census.broken().name == nullptr && world.Step(census)) {
   }
-  spread.violated = panel.broken() != nullptr;
+  spread.violated = census.broken().name != nullptr;
   if (census.known >= all) spread.rounds = static_cast<double>((world.now() - kWritten).count()) / kRound.count();
   spread.messages_per_node = static_cast<double>(world.physics().network.counts().sent) / spread.nodes;
   spread.cpu_seconds = CpuSeconds() - began;

@@ -14,6 +14,9 @@
 #include "sim/faults/fault.h"
 #include "sim/run.h"
 #include "tests/benchmarks/support/allocations.h"
+#include "tests/harness/world.h"
+
+RUN_OF_PROGRAM(raft::Node);
 
 namespace {
 
@@ -21,7 +24,7 @@ using std::chrono::hours;
 using std::chrono::microseconds;
 using std::chrono::milliseconds;
 using std::chrono::seconds;
-using World = sim::World<raft::Node>;
+using World = harness::World<raft::Node>;
 
 std::shared_ptr<sim::Plan> MakePlan(std::uint32_t clients) {
   auto plan = std::make_shared<sim::Plan>();
@@ -52,17 +55,12 @@ std::shared_ptr<sim::Plan> WithEveryFault(std::shared_ptr<sim::Plan> plan) {
 
 // No observer: the engine alone.
 struct Alone {
-  explicit Alone(const sim::RunOptions&) {}
-  Alone(const Alone&) {}
-  sim::NoObserver observer;
+  sim::Observer observer;
 };
 // Every monitor that applies to Raft's default configuration.
 struct Monitored {
-  explicit Monitored(const sim::RunOptions& given) : options(given), observer(panel, options) {}
-  Monitored(const Monitored& other) : options(other.options), panel(other.panel), observer(panel, options) {}
-  sim::RunOptions options;
-  invariants::Panel<raft::Node> panel{invariants::NotPromised(raft::Config{}.Promises())};
-  sim::Watcher<invariants::Panel<raft::Node>> observer;
+  tools::PanelChecker observer{tools::AnnouncerOf(sim::TypeOfNode<raft::Node>()),
+                               invariants::NotPromised(raft::Config{}.Promises())};
 };
 
 struct Marks {
@@ -98,8 +96,7 @@ void Report(benchmark::State& state, const Totals& totals) {
 
 template <class Watch>
 void RunRaft(benchmark::State& state, std::shared_ptr<const sim::Plan> plan) {
-  const sim::RunOptions options;
-  Watch watch(options);
+  Watch watch;
   World world(std::move(plan), raft::Config{}, {5, 5}, 1);
   world.Start(watch.observer);
   while (world.now() < seconds(5)) world.Step(watch.observer);

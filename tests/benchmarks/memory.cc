@@ -12,6 +12,9 @@
 #include "invariants/invariant.h"
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
+#include "tests/harness/world.h"
+
+RUN_OF_PROGRAM(raft::Node);
 
 namespace {
 
@@ -41,8 +44,7 @@ std::shared_ptr<sim::Plan> MakePlan(std::uint32_t nodes, std::uint32_t clients) 
   return plan;
 }
 
-using World = sim::World<raft::Node>;
-using Panel = invariants::Panel<raft::Node>;
+using World = harness::World<raft::Node>;
 
 void ThousandIdleNodes() {
   // Elections among a thousand nodes take a while to be won: longer timeouts.
@@ -51,24 +53,20 @@ void ThousandIdleNodes() {
   config.election_timeout = {seconds(1), seconds(60)};
   config.heartbeat = milliseconds(500);
   World world(MakePlan(1000, 0), config, {1000, 1000}, 1);
-  Panel panel(invariants::NotPromised(config.Promises()));
-  const sim::RunOptions options;
-  sim::Watcher<Panel> watcher(panel, options);
+  tools::PanelChecker watcher(tools::AnnouncerOf(world.type()), invariants::NotPromised(config.Promises()));
   world.Start(watcher);
-  while (world.now() < seconds(30) && panel.broken() == nullptr) world.Step(watcher);
+  while (world.now() < seconds(30) && watcher.broken().name == nullptr) world.Step(watcher);
   std::printf("1000 idle nodes, all monitors, 30 s simulated, %llu events   %.0f MB resident\n",
               static_cast<unsigned long long>(world.events()), ResidentMegabytes());
 }
 
 void OneHour(const char* name, std::uint32_t clients) {
   World world(MakePlan(5, clients), raft::Config{}, {5, 5}, 1);
-  Panel panel(invariants::NotPromised(raft::Config{}.Promises()));
-  const sim::RunOptions options;
-  sim::Watcher<Panel> watcher(panel, options);
+  tools::PanelChecker watcher(tools::AnnouncerOf(world.type()), invariants::NotPromised(raft::Config{}.Promises()));
   world.Start(watcher);
   const double before = ResidentMegabytes();
   for (const int minute : {1, 10, 20, 30, 40, 50, 60}) {
-    while (world.now() < minutes(minute) && panel.broken() == nullptr) world.Step(watcher);
+    while (world.now() < minutes(minute) && watcher.broken().name == nullptr) world.Step(watcher);
     const std::size_t entries = world.hosts().front().node.log.entries.size();
     std::printf("5 nodes %s, all monitors, minute %2d: %7zu entries  %6.1f MB more than at the start\n", name, minute,
                 entries, ResidentMegabytes() - before);

@@ -8,6 +8,7 @@
 #include <variant>
 
 #include "sim/run.h"
+#include "tests/harness/world.h"
 
 namespace ping {
 
@@ -76,8 +77,8 @@ void PingPong(benchmark::State& state) {
   plan->peer.latency = sim::Latency::Uniform(std::chrono::milliseconds(1), std::chrono::milliseconds(10));
   plan->peer.loss = {10'000'000};
   plan->storm = std::chrono::hours(24);
-  sim::World<ping::Node> world(plan, {nodes}, {nodes, nodes}, 1);
-  sim::NoObserver nobody;
+  harness::World<ping::Node> world(plan, {nodes}, {nodes, nodes}, 1);
+  sim::Observer nobody;
   world.Start(nobody);
   while (world.now() < std::chrono::seconds(1)) world.Step(nobody);
   const std::uint64_t before = world.physics().network.counts().delivered;

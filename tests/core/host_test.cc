@@ -18,7 +18,9 @@ namespace {
 struct Puppet {
   struct Config {};
   struct Hello {
+    static constexpr bool kBroadcast = true;
     int value{};
+    bool operator==(const Hello&) const = default;
   };
   struct Urgent {
     int value{};
@@ -52,17 +54,29 @@ struct Puppet {
 static_assert(Node<Puppet>);
 
 // The output that the host released, in order.
-struct Heard {
+struct Heard final : Host::Sink {
   std::vector<std::string> lines;
   int syncs_wanted = 0;
 
-  void Send(NodeId to, const Puppet::Message& message) { lines.push_back(Text(to) + " " + Text(message)); }
-  void Reply(RequestId to, int reply) { lines.push_back(Text(to) + " " + Text(reply)); }
-  void Announce(const Puppet::Fact& fact) { lines.push_back(Text(fact)); }
-  void Arm(int timer, Between) { lines.push_back("arm " + Text(timer)); }
-  void Cancel(int timer) { lines.push_back("cancel " + Text(timer)); }
-  void WantSync() { ++syncs_wanted; }
+  void Send(std::span<Effects::Sent> messages) override {
+    for (const Effects::Sent& sent : messages)
+      lines.push_back(Text(sent.to) + " " + Text(VariantOf<Puppet::Message>(sent.message)));
+  }
+  void Reply(std::span<Effects::Replied> replies) override {
+    for (const auto& [to, reply] : replies) lines.push_back(Text(to) + " " + Text(reply.As<int>()));
+  }
+  void Announce(std::span<const Any> facts) override {
+    for (const Any& fact : facts) lines.push_back(Text(VariantOf<Puppet::Fact>(fact)));
+  }
+  void ChangeTimers(std::span<const Effects::TimerChange> changes) override {
+    for (const auto& [timer, after] : changes)
+      lines.push_back((after ? "arm " : "cancel ") + Text(timer.value().As<int>()));
+  }
+  void WantSync() override { ++syncs_wanted; }
 };
+
+const NodeContext kContext;
+const Puppet::Config kConfig;
 
 using Lines = std::vector<std::string>;
 const NodeId kOther{1};
@@ -72,17 +86,18 @@ class HostTest : public testing::Test {
  protected:
   void Commit(bool wait = true) { host_.Commit(effects_, heard_, mutation_, wait); }
 
-  Host<Puppet> host_;
-  Effects<Puppet> effects_;
+  Host host_{std::make_unique<HeldNode<Puppet>>()};
+  Effects effects_;
+  Env<Puppet> env_{kContext, kConfig, effects_};
   Heard heard_;
   Mutation mutation_;
 };
 
 TEST_F(HostTest, OutputWaitsUntilEarlierWritesAreDurable) {
-  effects_.written.push_back(Puppet::Stored{1});
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
-  effects_.replied.push_back({kRequest, 2});
-  effects_.announced.push_back(Puppet::Happened{3});
+  env_.Write(Puppet::Stored{1});
+  env_.Send(kOther, Puppet::Hello{1});
+  env_.Reply(kRequest, 2);
+  env_.Announce(Puppet::Happened{3});
   Commit();
   EXPECT_EQ(heard_.lines, Lines{});
   EXPECT_EQ(heard_.syncs_wanted, 1);
@@ -91,7 +106,7 @@ TEST_F(HostTest, OutputWaitsUntilEarlierWritesAreDurable) {
 }
 
 TEST_F(HostTest, OutputWithoutWritesIsReleasedImmediately) {
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
+  env_.Send(kOther, Puppet::Hello{1});
   Commit();
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"});
   EXPECT_EQ(heard_.syncs_wanted, 0);
@@ -99,10 +114,10 @@ TEST_F(HostTest, OutputWithoutWritesIsReleasedImmediately) {
 
 // The output of a later step that writes nothing still depends on state that is not durable.
 TEST_F(HostTest, OutputOfLaterStepsWaitsForAnUnsyncedStep) {
-  effects_.written.push_back(Puppet::Stored{1});
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
+  env_.Write(Puppet::Stored{1});
+  env_.Send(kOther, Puppet::Hello{1});
   Commit();
-  effects_.sent.push_back({kOther, Puppet::Hello{2}});
+  env_.Send(kOther, Puppet::Hello{2});
   Commit();
   EXPECT_EQ(heard_.lines, Lines{});
   host_.Synced(1, heard_);
@@ -111,8 +126,8 @@ TEST_F(HostTest, OutputOfLaterStepsWaitsForAnUnsyncedStep) {
 
 TEST_F(HostTest, ASyncReleasesOnlyTheOutputOfSyncedSteps) {
   for (const int i : {1, 2, 3}) {
-    effects_.written.push_back(Puppet::Stored{i});
-    effects_.sent.push_back({kOther, Puppet::Hello{i}});
+    env_.Write(Puppet::Stored{i});
+    env_.Send(kOther, Puppet::Hello{i});
     Commit();
   }
   host_.Synced(2, heard_);
@@ -122,57 +137,57 @@ TEST_F(HostTest, ASyncReleasesOnlyTheOutputOfSyncedSteps) {
 }
 
 TEST_F(HostTest, UnsyncedSendsAndTimersDoNotWait) {
-  effects_.written.push_back(Puppet::Stored{1});
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
-  effects_.sent_unsynced.push_back({kOther, Puppet::Urgent{2}});
-  effects_.timers.push_back({7, Between{}});
-  effects_.timers.push_back({8, std::nullopt});
+  env_.Write(Puppet::Stored{1});
+  env_.Send(kOther, Puppet::Hello{1});
+  env_.SendUnsynced(kOther, Puppet::Urgent{2});
+  env_.Arm(7, {});
+  env_.Cancel(8);
   Commit();
   EXPECT_EQ(heard_.lines, (Lines{"arm 7", "cancel 8", "n1 Urgent{2}"}));
 }
 
 TEST_F(HostTest, ACrashDropsHeldOutputAndUnsyncedRecords) {
-  effects_.written.push_back(Puppet::Stored{1});
+  env_.Write(Puppet::Stored{1});
   Commit();
   host_.Synced(1, heard_);
-  effects_.written.push_back(Puppet::Stored{2});
-  effects_.sent.push_back({kOther, Puppet::Hello{2}});
+  env_.Write(Puppet::Stored{2});
+  env_.Send(kOther, Puppet::Hello{2});
   Commit();
   host_.Crash(host_.synced);
   host_.Recover();
   host_.Synced(1, heard_);
   EXPECT_EQ(heard_.lines, Lines{});
-  EXPECT_EQ(host_.node.stored, std::vector<int>{1});
+  EXPECT_EQ(NodeAs<Puppet>(*host_.node).stored, std::vector<int>{1});
 }
 
 TEST_F(HostTest, UnsyncedRecordsThatSurviveACrashBecomeDurable) {
-  for (const int i : {1, 2, 3}) effects_.written.push_back(Puppet::Stored{i});
+  for (const int i : {1, 2, 3}) env_.Write(Puppet::Stored{i});
   Commit();
   host_.Crash(2);
   host_.Recover();
-  EXPECT_EQ(host_.node.stored, (std::vector<int>{1, 2}));
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
+  EXPECT_EQ(NodeAs<Puppet>(*host_.node).stored, (std::vector<int>{1, 2}));
+  env_.Send(kOther, Puppet::Hello{1});
   Commit();
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "no unsynced record remains";
 }
 
 // Power fails between two records of one step. The later records are not written, and the step has no visible output.
 TEST_F(HostTest, APowerFailureWithinAStepLeavesOnlyTheRecordsBeforeIt) {
-  for (const int i : {1, 2, 3}) effects_.written.push_back(Puppet::Stored{i});
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
-  effects_.sent_unsynced.push_back({kOther, Puppet::Urgent{1}});
+  for (const int i : {1, 2, 3}) env_.Write(Puppet::Stored{i});
+  env_.Send(kOther, Puppet::Hello{1});
+  env_.SendUnsynced(kOther, Puppet::Urgent{1});
   host_.Append(effects_, 2);
   EXPECT_EQ(host_.journal.size(), 2u);
   EXPECT_EQ(heard_.lines, Lines{});
   EXPECT_EQ(heard_.syncs_wanted, 0);
   host_.Crash(2);
   host_.Recover();
-  EXPECT_EQ(host_.node.stored, (std::vector<int>{1, 2})) << "the disk kept both records";
+  EXPECT_EQ(NodeAs<Puppet>(*host_.node).stored, (std::vector<int>{1, 2})) << "the disk kept both records";
 }
 
 TEST_F(HostTest, WithoutOutputCommitOutputIsReleasedImmediately) {
-  effects_.written.push_back(Puppet::Stored{1});
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
+  env_.Write(Puppet::Stored{1});
+  env_.Send(kOther, Puppet::Hello{1});
   Commit(false);
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"});
   EXPECT_EQ(host_.synced, 0u) << "the record is still not durable";
@@ -182,8 +197,8 @@ TEST_F(HostTest, WithoutOutputCommitOutputIsReleasedImmediately) {
 // be freed, in every copy of the host too.
 TEST_F(HostTest, ABusyNodeFreesReleasedOutput) {
   for (int i = 0; i < 10'000; ++i) {
-    effects_.written.push_back(Puppet::Stored{i});
-    effects_.sent.push_back({kOther, Puppet::Hello{i}});
+    env_.Write(Puppet::Stored{i});
+    env_.Send(kOther, Puppet::Hello{i});
     Commit();
     if (i > 0) host_.Synced(static_cast<std::uint64_t>(i), heard_);
   }
@@ -196,21 +211,21 @@ TEST_F(HostTest, ABusyNodeFreesReleasedOutput) {
 
 TEST_F(HostTest, AForgottenRecordIsNotWritten) {
   mutation_.forget_record = 0;
-  effects_.written.push_back(Puppet::Stored{1});
-  effects_.sent.push_back({kOther, Puppet::Hello{1}});
+  env_.Write(Puppet::Stored{1});
+  env_.Send(kOther, Puppet::Hello{1});
   Commit();
   EXPECT_TRUE(host_.journal.empty());
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{1}"}) << "no output waits for the forgotten record";
-  effects_.written.push_back(Puppet::Noted{1});
+  env_.Write(Puppet::Noted{1});
   Commit();
   EXPECT_EQ(host_.journal.size(), 1u) << "records of other types are written";
 }
 
 TEST_F(HostTest, AnEarlyMessageDoesNotWaitAndTheOthersDo) {
   mutation_.early_message = 0;
-  effects_.written.push_back(Puppet::Stored{1});
-  effects_.sent.push_back({kOther, Puppet::Urgent{1}});
-  effects_.sent.push_back({kOther, Puppet::Hello{2}});
+  env_.Write(Puppet::Stored{1});
+  env_.Send(kOther, Puppet::Urgent{1});
+  env_.Send(kOther, Puppet::Hello{2});
   Commit();
   EXPECT_EQ(heard_.lines, Lines{"n1 Hello{2}"});
   host_.Synced(1, heard_);
@@ -227,8 +242,9 @@ TEST(Mutation, AnyIsTrueOnlyIfAFieldIsSet) {
 // For any steps and any timing of syncs, all messages are released in order, and only after the records written before
 // them are durable.
 RC_GTEST_PROP(Host, OutputCommitHoldsOnAnySchedule, ()) {
-  Host<Puppet> host;
-  Effects<Puppet> effects;
+  Host host(std::make_unique<HeldNode<Puppet>>());
+  Effects effects;
+  Env<Puppet> env(kContext, kConfig, effects);
   Heard heard;
   std::vector<std::uint64_t> needs;  // for each message: the number of records that must be durable
   int sent = 0;
@@ -236,10 +252,10 @@ RC_GTEST_PROP(Host, OutputCommitHoldsOnAnySchedule, ()) {
     if (*rc::gen::inRange(0, 3) == 0) {
       host.Synced(*rc::gen::inRange(host.synced, host.journal.size() + 1), heard);
     } else {
-      for (int i = *rc::gen::inRange(0, 3); i > 0; --i) effects.written.push_back(Puppet::Stored{i});
+      for (int i = *rc::gen::inRange(0, 3); i > 0; --i) env.Write(Puppet::Stored{i});
       const std::uint64_t written = host.journal.size() + effects.written.size();
       for (int i = *rc::gen::inRange(0, 3); i > 0; --i) {
-        effects.sent.push_back({kOther, Puppet::Hello{sent++}});
+        env.Send(kOther, Puppet::Hello{sent++});
         needs.push_back(written);
       }
       host.Commit(effects, heard, Mutation{}, true);
@@ -250,6 +266,30 @@ RC_GTEST_PROP(Host, OutputCommitHoldsOnAnySchedule, ()) {
     }
     const bool complete = heard.lines.size() == needs.size();
     if (!complete) RC_ASSERT(needs[heard.lines.size()] > host.synced);
+  }
+}
+
+RC_GTEST_PROP(Host, HeldBroadcastsLeaveAsTheyWereSent, ()) {
+  Host host(std::make_unique<HeldNode<Puppet>>());
+  Effects effects;
+  Env<Puppet> env(kContext, kConfig, effects);
+  Heard heard;
+  std::vector<Lines> sent{{}};  // up to each step
+  for (int step = 1; step <= 8; ++step) {
+    sent.push_back(sent.back());
+    env.Write(Puppet::Stored{step});
+    for (std::uint32_t to = 0; to < 40; to += *rc::gen::resize(100, rc::gen::inRange(1U, 3U))) {
+      const int value = *rc::gen::resize(100, rc::gen::inRange(0, 3));
+      const Puppet::Message message = value == 0 ? Puppet::Message(Puppet::Urgent{}) : Puppet::Hello{value};
+      env.Send(NodeId{to}, message);
+      sent.back().push_back(Texts(NodeId{to}, " ", message));
+    }
+    host.Commit(effects, heard, Mutation{}, true);
+  }
+  for (const std::uint64_t synced : {0, 3, 8}) {
+    host.Synced(synced, heard);
+    RC_ASSERT(heard.lines == sent[synced]);
+    RC_ASSERT(host.held() == sent.back().size() - sent[synced].size());
   }
 }
 
@@ -266,19 +306,20 @@ struct Checkpointing : Puppet {
 
 RC_GTEST_PROP(HostJournal, DestroysEachRecordThatItDrops, ()) {
   const auto shared = std::make_shared<int>();
-  Host<Checkpointing> host;
+  Host host(std::make_unique<HeldNode<Puppet>>());
   for (int step = 0; step < 100; ++step) {
-    Effects<Checkpointing> effects;
+    Effects effects;
+    Env<Checkpointing> env(kContext, kConfig, effects);
     const char action = *rc::gen::element('p', 'o', 'c', 'x', 'd');
-    if (action == 'p') effects.written.resize(*rc::gen::inRange<std::size_t>(1, 80));
-    if (action == 'o') effects.written.push_back(Checkpointing::Owning{shared});
-    if (action == 'c') effects.written.push_back(Checkpointing::Checkpoint{});
+    for (int left = action == 'p' ? *rc::gen::inRange(1, 80) : 0; left > 0; --left) env.Write(Puppet::Stored{});
+    if (action == 'o') env.Write(Checkpointing::Owning{shared});
+    if (action == 'c') env.Write(Checkpointing::Checkpoint{});
     host.Append(effects, effects.written.size());
     if (action == 'x') host.Crash(*rc::gen::inRange(host.dropped, host.written() + 1));
     const std::uint64_t written = host.written();
     if (action == 'd') RC_ASSERT(host.DropObsolete(written) == host.checkpoint);
     RC_ASSERT(host.written() == written);
-    const auto owns = [](const auto& record) { return std::holds_alternative<Checkpointing::Owning>(record); };
+    const auto owns = [](const Any& record) { return record.If<Checkpointing::Owning>() != nullptr; };
     RC_ASSERT(shared.use_count() == 1 + std::count_if(host.journal.begin(), host.journal.end(), owns));
   }
 }

@@ -66,16 +66,6 @@ TEST(List, CopiesMovesAndDestroysVariantsOnce) {
   EXPECT_EQ(shared.use_count(), 1);
 }
 
-TEST(List, EmplaceBackAddsNothingIfTheConstructorThrows) {
-  List<std::string> list;
-  const std::string text(40, 'x');
-  for (std::size_t size = 0; size < 20; ++size) {
-    EXPECT_THROW(internal::EmplaceBack(list, text, text.size() + 1), std::out_of_range);
-    ASSERT_EQ(list, List<std::string>(size, text));
-    internal::EmplaceBack(list, std::string(text));
-  }
-}
-
 TEST(List, HoldsMoveOnlyElements) {
   List<std::unique_ptr<int>> list;
   for (int i = 0; i < 20; ++i) list.push_back(std::make_unique<int>(i));

@@ -18,8 +18,8 @@ says() {
     echo "FAILED: the header still compiles after the edit $3" >&2
     exit 1
   fi
-  grep 'error:' "$work/said" | head -n 1 | grep -q "$1" && grep -q "$2" "$work/said" && return
-  echo "FAILED: want \"$1\" first, and \"$2\", in:" >&2
+  head -n 20 "$work/said" | grep 'error:' | head -n 1 | grep -q "$1" && grep -q "$2" "$work/said" && return
+  echo "FAILED: want \"$1\" first, within 20 lines, and \"$2\", in:" >&2
   cat "$work/said" >&2
   exit 1
 }
@@ -27,6 +27,11 @@ says() {
 state='s|^  std::uint64_t number{};  // durable.*|&\n'
 says 'a node handles each of its messages' 'ledger::Node, ledger::Told' 's/void On(core::NodeId, const Told/void Hear(core::NodeId, const Told/'
 says 'a node replays each of its records' 'ledger::Node, ledger::Told' 's/variant<Raised>/variant<Raised, Told>/'
+says 'a node has a handler for its start' 'ledger::Node' 's/void Start(/void Begin(/'
+says 'a node handles its timers' 'ledger::Node' 's/void On(Timer/void Ring(Timer/'
+says 'a node handles requests' 'ledger::Node' 's/void On(core::RequestId/void Serve(core::RequestId/'
+says 'a node names its Config, Message' 'ledger::Node' '/using Request =/d; s/const Request&/const std::uint64_t\&/; s/static Request /static std::uint64_t /'
+says 'a node lists each type that it sends' 'ledger::Raised' 's/env.Write(Raised/env.Announce(Raised/'
 says 'no floating point' 'ledger::Node, .*"ratio".*, double' "$state  double ratio{};|"
 says 'no pointer' 'ledger::Node, .*"next".*, int\*' "$state  int* next{};|"
 says 'no unordered container' 'ledger::Node, .*"seen".*unordered_map' \

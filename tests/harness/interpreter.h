@@ -29,11 +29,4 @@ absl::StatusOr<std::string> Play(std::string_view file, std::string_view text, I
 using InterpreterMap = std::map<std::string, std::unique_ptr<Interpreter> (*)(), std::less<>>;
 const InterpreterMap& Interpreters();
 
-namespace internal {
-
-// Each has its own file, since they take long to compile.
-void AddConsensus(InterpreterMap& map);
-void AddOthers(InterpreterMap& map);
-
-}  // namespace internal
 }  // namespace harness

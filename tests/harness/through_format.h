@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "tests/harness/typed.h"
 #include "tools/binding/observer.h"
 #include "tools/programs/facts/fact_rules.h"
 #include "tools/running/experiment.h"
@@ -53,7 +54,7 @@ class FormatAdapter {
     setup_.silent.push_back(invariants::TagOf<facts::Vitals>());
     SelectFactRules(setup_);
     announcements_.emplace(*facts_, sim::programs::KernelPlan{});
-    panel_.emplace(setup_.silent);
+    panel_.emplace(AnnouncerOf<tools::programs::Node>(), setup_.silent);
     rules_.emplace(setup_, *announcements_, *panel_);
   }
 
@@ -123,7 +124,7 @@ class FormatAdapter {
   }
 
   void Emit(core::NodeId node, const tools::programs::Fact& fact) {
-    panel_->OnFact(node, fact);
+    panel_->OnFact(node, fact.index(), core::internal::HeldBy(fact));
     rules_->OnFact(node, fact);
   }
   void Write(core::NodeId node, const std::string& line) {
@@ -223,7 +224,7 @@ class FormatAdapter {
   tools::Job job_{.plan = &plan_, .traffic = nullptr};
   tools::programs::Setup setup_{job_, plan_};
   std::optional<tools::programs::Announcements> announcements_;
-  std::optional<invariants::Panel<tools::programs::Node>> panel_;
+  std::optional<invariants::Panel> panel_;
   std::optional<tools::programs::FactRules> rules_;
   std::vector<Member> members_;
   std::optional<Load> loading_;

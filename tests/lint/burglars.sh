@@ -27,7 +27,7 @@ symbols() {
 fresh_tree() {
   rm -rf "$tree"
   for folder in protocols/core protocols/raft protocols/tracing protocols/consensus protocols/machines protocols/collector \
-    protocols/clocks protocols/convergence protocols/dissemination protocols/coordination sim/faults invariants scenarios \
+    protocols/clocks protocols/convergence protocols/dissemination protocols/coordination sim/faults sim/engine invariants scenarios \
     tools/running tools/reports/text tools/commands tools/fuzzing tools/properties tools/other tests; do
     mkdir -p "$tree/$folder"
   done
@@ -121,6 +121,10 @@ REGISTER_INVARIANT("a", A, "b", "c", facts::Restarted);'
 REGISTER_INVARIANT("a", A, "b",
                    "c", facts::Restarted, facts::Crashed);'
   accepts facts invariants/a.cc '  Ruling On(core::NodeId, const facts::Crashed&) {'
+  rejects facts sim/engine/world_facts.cc 'using WorldFact = std::variant<facts::Restarted>;
+void Learn(const facts::Crashed&);'
+  accepts facts sim/engine/world_facts.cc 'using WorldFact = std::variant<facts::Crashed>;
+void Learn(const facts::Crashed&);'
 
   # The path is assembled here, since paths.sh would otherwise reject this file.
   elsewhere=/root

@@ -1,11 +1,27 @@
 #!/bin/sh
 # An invariant receives only the facts that REGISTER_INVARIANT or its OptionalFacts name, and Health at its alarm. A
-# handler for any other fact would silently never run.
+# handler for any other fact would silently never run. The same holds for the lists of the engine and of LogViews.
 #
 #   facts.sh TREE
 # shellcheck disable=SC2016
 set -eu
 cd "$1"
+
+# listed FILE PATTERN SOURCE…: each fact in a line of the sources that matches the pattern must be named in the file's list
+listed() {
+  file=$1 pattern=$2
+  shift 2
+  [ -f "$file" ] || return 0
+  list=$(awk '/using [A-Za-z]*Fact =/, /;/' "$file")
+  handled=$(grep -rhE "$pattern" "$@" | grep -oE 'facts::[A-Za-z]+' | LC_ALL=C sort -u)
+  for fact in $handled; do
+    printf '%s\n' "$list" | grep -qw "$fact" && continue
+    echo "$file:1: $fact has a handler but is not listed"
+    exit 1
+  done
+}
+listed sim/engine/world_facts.cc ' (Learn|CallerUpdateOf)\(|same_as<facts::' sim
+listed invariants/log_view.cc ' Observe\(|same_as<facts::' invariants/log_view.h invariants/slot_view.h
 
 find invariants -name '*.cc' | LC_ALL=C sort | xargs awk '
 function finish(  fact) {

@@ -60,8 +60,6 @@ def unit_of(path: str) -> str:
         return path
     if path == "sim/programs/unavailable.cc":  # it stands in for the tracer, and defines the same functions
         return path
-    if Path(path).match("conformance_*_test.cc"):  # their names clash, and each attempt to join them takes long
-        return path
     parts = Path(path).parent.parts or (".",)
     if parts[:2] in (("tools", "inputs"), ("tools", "reports")):
         return "/".join(parts[:3])

@@ -3,10 +3,6 @@
 add_subdirectory(consistency)
 add_subdirectory(values)
 
-# Nearly all scenarios that patches name use clients, and a mutant compiles in half the time without support for
-# collectors. A mutant that patches a collector's source, or is hunted in tier_swarm, always gets that support.
-option(FAULTLINE_MUTANTS_OF_COLLECTORS "Mutants of protocols can carry collectors too" OFF)
-
 # The code that all hunters share, compiled once. It omits the bindings, which would link in the unpatched protocol.
 add_library(faultline_hunter STATIC EXCLUDE_FROM_ALL hunter.cc $<TARGET_OBJECTS:faultline_tools>)
 target_link_libraries(faultline_hunter PUBLIC faultline_harness faultline_fuzz_proto CLI11::CLI11 Threads::Threads)
@@ -14,8 +10,7 @@ target_link_libraries(faultline_hunter PUBLIC faultline_harness faultline_fuzz_p
 # The engine's headers, precompiled for each optimisation level. Of protocols/, they include only the files that match
 # ENGINE_SOURCES. Warnings are off: a mutant may leave code unused.
 set(ENGINE_SOURCES "/protocols/(core/|collector/traffic\\.h|tracing/span\\.h)")
-set(engine_headers invariants/invariant.h sim/run.h tests/mutants/hunter.h tools/binding/bound.h tools/binding/catalog.h
-  tools/inputs/histories/history_recorder.h tools/binding/parameters.h tools/binding/tallies/span_tally.h)
+set(engine_headers tests/mutants/hunter.h tools/binding/bound.h tools/binding/parameters.h)
 file(CONFIGURE OUTPUT empty.cc CONTENT "")
 foreach(level Og O1)
   add_library(mutant_headers_${level} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/empty.cc)
@@ -25,6 +20,7 @@ foreach(level Og O1)
 endforeach()
 # These do not use the engine.
 set_source_files_properties(${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc
+  ${CMAKE_SOURCE_DIR}/protocols/collector/collector.cc
   ${CMAKE_SOURCE_DIR}/protocols/coordination/service.cc PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 
 # Builds the hunter of one mutant from one source file, with the patched headers first on the include path. A patched
@@ -35,22 +31,8 @@ function(faultline_mutant header name planted)
   set(HEADER ${header})
   set(NAME ${protocol})
   set(BINDING ${BINDING_OF_${protocol}})
-  set(WITHOUT_COLLECTORS "")
-  set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted_with_collectors.cc)
-  file(STRINGS ${patch} in_tiers REGEX "^Hunts: .*tier_swarm")
-  if(BINDING MATCHES "NodeOf" AND NOT FAULTLINE_MUTANTS_OF_COLLECTORS AND NOT in_tiers
-     AND NOT "${ARGN}" MATCHES "/protocols/(collector|tracing)/")
-    set(world ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc)
-    set(WITHOUT_COLLECTORS "
-template <>
-absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${protocol}::NodeOf<machines::SpanStore>>>(
-    const tools::Job&) {
-  return absl::UnimplementedError(
-      \"this mutant has no collectors: cmake build/release -DFAULTLINE_MUTANTS_OF_COLLECTORS=ON gives it some\");
-}
-")
-  endif()
-  configure_file(planted.cc.in ${world} @ONLY)
+  set(binding ${CMAKE_CURRENT_BINARY_DIR}/${protocol}/planted.cc)
+  configure_file(planted.cc.in ${binding} @ONLY)
   add_executable(${target} EXCLUDE_FROM_ALL ${ARGN} $<TARGET_OBJECTS:faultline_invariants>)
   if("${ARGN}" MATCHES "/protocols/(collector|tracing)/[a-z_/]*\\.cc")
     # The original shares its object with other sources, and the linker takes the first definition. calls.cc may have
@@ -61,8 +43,11 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
   elseif("${ARGN}" MATCHES "/protocols/collector/tiers/")  # all tiers are in node.cc; use the program's bindings
     target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/tiers/node.cc
       $<TARGET_OBJECTS:mutant_${protocol}_nothing> $<TARGET_OBJECTS:faultline_bindings>)
+  elseif("${ARGN}" MATCHES "/protocols/collector/")  # likewise the applications
+    target_sources(${target} PRIVATE ${CMAKE_SOURCE_DIR}/protocols/collector/collector.cc
+      $<TARGET_OBJECTS:mutant_${protocol}_nothing> $<TARGET_OBJECTS:faultline_bindings>)
   else()
-    target_sources(${target} PRIVATE ${world})
+    target_sources(${target} PRIVATE ${binding})
   endif()
   # the service's replicated state
   if("${ARGN}" MATCHES "/protocols/coordination/([a-z]*_table|tables|decision_record)\\.h")
@@ -80,7 +65,7 @@ absl::StatusOr<sim::Report> tools::internal::RunCollectors<collector::NodeOf<${p
   if(NOT "${ARGN}" MATCHES "${ENGINE_SOURCES}")  # or the precompiled original would hide the patched file
     target_precompile_headers(${target} REUSE_FROM mutant_headers_${level})
   endif()
-  # The interpreter of conversations takes a third of the compile time.
+  # Not every protocol's requests can be written in a conversation.
   file(STRINGS ${patch} stories REGEX "^Story: ")
   if(stories)
     target_compile_definitions(${target} PRIVATE MUTANT_HAS_STORIES)

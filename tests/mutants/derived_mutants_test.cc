@@ -33,7 +33,17 @@
 #include "protocols/machines/span_store.h"
 #include "tests/harness/in_child.h"
 #include "tests/paths.h"
+#include "tools/conformance/run.h"
 #include "tools/running/experiment.h"
+
+RUN_OF_PROGRAM(async_replication::Node);
+RUN_OF_PROGRAM(causal_broadcast::Node);
+RUN_OF_PROGRAM(gossip::Node);
+RUN_OF_PROGRAM(multi_paxos::Node);
+RUN_OF_PROGRAM(raft::Node);
+RUN_OF_PROGRAM(virtual_synchrony::Node);
+RUN_OF_PROGRAM(zab::Node);
+extern template const collector::CollectorType& collector::TypeOver<raft::NodeOf<machines::SpanStore>>();
 
 namespace {
 
@@ -205,18 +215,12 @@ const Excuse* ExcuseFor(const Mutant& mutant) {
   return nullptr;
 }
 
-template <class... A>
-std::vector<std::string> NamesOf(const std::variant<A...>*) {
-  return {std::string(core::TypeName<A>())...};
-}
-
-template <class N>
-void AddMutants(const Family& family, std::vector<Mutant>& mutants) {
+void AddMutants(const core::NodeType& type, const Family& family, std::vector<Mutant>& mutants) {
   const auto add = [&](const std::string& name, core::Mutation mutation) {
     mutants.push_back({name, mutation, family});
   };
-  const auto records = NamesOf(static_cast<const typename N::Record*>(nullptr));
-  const auto messages = NamesOf(static_cast<const typename N::Message*>(nullptr));
+  const std::vector<std::string> records(type.record_names.begin(), type.record_names.end());
+  const std::vector<std::string> messages(type.message_names.begin(), type.message_names.end());
   add("nothing", {});
   for (int i = 0; i < static_cast<int>(records.size()); ++i) add("forget " + records[i], {.forget_record = i});
   for (int i = 0; i < static_cast<int>(messages.size()); ++i) add("early " + messages[i], {.early_message = i});
@@ -225,14 +229,14 @@ void AddMutants(const Family& family, std::vector<Mutant>& mutants) {
 
 std::vector<Mutant> AllMutants() {
   std::vector<Mutant> mutants;
-  AddMutants<raft::NodeOf<machines::KeyValue>>(kRaft, mutants);
-  AddMutants<multi_paxos::NodeOf<machines::KeyValue>>(kMultiPaxos, mutants);
-  AddMutants<zab::NodeOf<machines::KeyValue>>(kZab, mutants);
-  AddMutants<gossip::Node>(kGossip, mutants);
-  AddMutants<causal_broadcast::Node>(kCausalBroadcast, mutants);
-  AddMutants<async_replication::Node>(kAsyncReplication, mutants);
-  AddMutants<virtual_synchrony::Node>(kVirtualSynchrony, mutants);
-  AddMutants<collector::NodeOf<raft::NodeOf<machines::SpanStore>>>(kCollector, mutants);
+  AddMutants(sim::TypeOfNode<raft::Node>(), kRaft, mutants);
+  AddMutants(sim::TypeOfNode<multi_paxos::Node>(), kMultiPaxos, mutants);
+  AddMutants(sim::TypeOfNode<zab::Node>(), kZab, mutants);
+  AddMutants(sim::TypeOfNode<gossip::Node>(), kGossip, mutants);
+  AddMutants(sim::TypeOfNode<causal_broadcast::Node>(), kCausalBroadcast, mutants);
+  AddMutants(sim::TypeOfNode<async_replication::Node>(), kAsyncReplication, mutants);
+  AddMutants(sim::TypeOfNode<virtual_synchrony::Node>(), kVirtualSynchrony, mutants);
+  AddMutants(collector::TypeOver<raft::NodeOf<machines::SpanStore>>(), kCollector, mutants);
   for (Mutant& mutant : mutants) {
     if (mutant.name.find(" Tier") != std::string::npos || mutant.name.ends_with("DecisionsLogged") ||
         mutant.name.ends_with("QueuesEmptied"))

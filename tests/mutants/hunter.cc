@@ -155,11 +155,6 @@ void JudgeRun(const absl::StatusOr<sim::Report>& report, Told& told) {
   }
 }
 
-// A mutant that was built without collectors skips the seeds for which a swarm draws them.
-bool IsSkipped(const tools::Experiment& experiment, const absl::Status& status) {
-  return absl::IsUnimplemented(status) && !experiment.scenario.proto.has_traces();
-}
-
 bool ViolatesAnother(const absl::StatusOr<sim::Report>& report, const std::string& until) {
   return !until.empty() && report.ok() && report->violation && report->violation->monitor != until;
 }
@@ -173,7 +168,7 @@ void MakeRuns(const std::vector<tools::Experiment>& experiments, std::uint64_t b
     ++told.runs;
     LimitCpu();
     const absl::StatusOr<sim::Report> report = tools::Run(experiment, {.seed = seed});
-    if (!IsSkipped(experiment, report.status()) && !ViolatesAnother(report, orders.until)) JudgeRun(report, told);
+    if (!ViolatesAnother(report, orders.until)) JudgeRun(report, told);
     told.cpu_ms = CpuMilliseconds();
     if (told.cpu_ms < next_sign) continue;
     next_sign = told.cpu_ms + kBetweenSigns;

@@ -18,12 +18,13 @@ struct Tightened {
   static void Apply(Config&) {}
 };
 
+// Like RUN_OF_PROGRAM, for the collectors over this substrate.
+#define COLLECTORS_OF_PROGRAM(...) extern template const collector::CollectorType& collector::TypeOver<__VA_ARGS__>()
+
 // Collectors over some substrate, fed by three services that call one another.
 template <class Substrate>
 struct Collectors {
-  using Node = collector::NodeOf<Substrate>;
-  static constexpr bool kHasTiers = false;
-  static Experiment<Node> Prepare(std::uint32_t members) {
+  static Trial Prepare(std::uint32_t members) {
     sim::Plan plan = Storm(members);
     plan.faults.push_back({"export_refusal",
                            {},
@@ -39,15 +40,20 @@ struct Collectors {
     traffic.exporter.max_backoff = 400ms;
     auto assignment = std::make_shared<collector::Assignment>(collector::Assign(traffic));
     const sim::Shape shape{members, members + assignment->applications()};
-    typename Node::Config config;
-    config.substrate.nodes = members;
-    Tightened<typename Substrate::Config>::Apply(config.substrate);
-    plan.electorate = config.substrate.Electorate();
-    config.collectors = members;
-    config.traffic = std::make_shared<collector::Traffic>(traffic);
-    config.assignment = assignment;
-    config.load_ends = plan.storm;
-    return {std::make_shared<sim::Plan>(plan), config, shape};
+    typename Substrate::Config substrate;
+    substrate.nodes = members;
+    Tightened<typename Substrate::Config>::Apply(substrate);
+    plan.electorate = substrate.Electorate();
+    const collector::Config config{core::Any::Of(substrate), members, std::make_shared<collector::Traffic>(traffic),
+                                   assignment, plan.storm};
+    return {.plan = std::make_shared<sim::Plan>(plan),
+            .nodes = {&collector::TypeOver<Substrate>(), core::Any::Of(config), shape},
+            .silent = SilentUnder(config),
+            .durable =
+                [](const core::AnyNode& node) {
+                  return core::NodeAs<Substrate>(collector::SubstrateOf(node)).DurableFingerprint();
+                },
+            .never_sent = 4};  // two between tiers, and two of readers
   }
 };
 

@@ -7,10 +7,7 @@
 #include "tests/protocols/conformance.h"
 
 RUN_OF_PROGRAM(async_replication::Node);
-RUN_OF_PROGRAM(collector::NodeOf<async_replication::NodeOf<machines::SpanStore>>);
-
-// storm_test.cc uses these instantiations too.
-template struct harness::Stage<async_replication::Node>;
+COLLECTORS_OF_PROGRAM(async_replication::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -27,8 +24,8 @@ namespace {
 struct AsyncReplicationWithClients : WithoutAgreement<async_replication::Node> {};
 struct CollectorsOverAsyncReplication : Collectors<async_replication::NodeOf<machines::SpanStore>> {};
 
-using Cases = testing::Types<AsyncReplicationWithClients, CollectorsOverAsyncReplication>;
-INSTANTIATE_TYPED_TEST_SUITE_P(AsyncReplication, Conformance, Cases, CaseNames);
+using AsyncReplicationCases = testing::Types<AsyncReplicationWithClients, CollectorsOverAsyncReplication>;
+INSTANTIATE_TYPED_TEST_SUITE_P(AsyncReplication, Conformance, AsyncReplicationCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

@@ -15,6 +15,14 @@ namespace {
 
 std::uint64_t ticks_of_all_runs = 0;
 
+// Copies of a node share this counter. It hides its pointer from the checks at compile time.
+struct Shared {
+  std::shared_ptr<std::uint64_t> count;
+
+  static core::Fingerprint fingerprint() { return {}; }
+  static void AppendTo(std::string& out) { out += "shared"; }
+};
+
 // A node that counts ticks, and breaks one rule.
 enum class Crime : std::uint8_t { kNone, kHidesState, kSharesState, kForgetsToWrite };
 template <Crime kCrime>
@@ -32,10 +40,10 @@ struct Cheat {
   using Env = core::Env<Cheat>;
 
   std::uint64_t ticks{};  // supposed to be durable
-  std::shared_ptr<std::uint64_t> shared;
+  Shared shared;
 
   void Start(Env& env) {
-    shared = std::make_shared<std::uint64_t>();
+    shared.count = std::make_shared<std::uint64_t>();
     env.Arm(Timer::kTick, {1ms, 20ms});
   }
   void Replay(const Count& record) { ticks = record.ticks; }
@@ -53,7 +61,7 @@ struct Cheat {
  private:
   std::uint64_t Visible() {
     if (kCrime == Crime::kHidesState) return ++ticks_of_all_runs;
-    if (kCrime == Crime::kSharesState) return ++*shared;
+    if (kCrime == Crime::kSharesState) return ++*shared.count;
     return ticks;
   }
 };
@@ -67,25 +75,25 @@ struct CheatCase {
 };
 
 TEST(ConformanceBurglars, CorrectNodePasses) {
-  using Honest = Suite<CheatCase<Crime::kNone>>;
-  EXPECT_EQ(Honest::RunsDiffer(1), "");
-  EXPECT_EQ(Honest::ForkDiffers(1), "");
-  EXPECT_EQ(Honest::ReplayDiffers(1), "");
+  const Checks honest = ChecksOf<CheatCase<Crime::kNone>>();
+  EXPECT_EQ(honest.RunsDiffer(1), "");
+  EXPECT_EQ(honest.ForkDiffers(1), "");
+  EXPECT_EQ(honest.ReplayDiffers(1), "");
 }
 
 TEST(ConformanceBurglars, DetectsStateOutsideTheNode) {
-  EXPECT_EQ(Suite<CheatCase<Crime::kHidesState>>::RunsDiffer(1), "seed 1 gives two different runs");
+  EXPECT_EQ(ChecksOf<CheatCase<Crime::kHidesState>>().RunsDiffer(1), "seed 1 gives two different runs");
 }
 
 // Separate runs are identical. Only a fork reveals the shared state.
 TEST(ConformanceBurglars, DetectsStateSharedBetweenCopies) {
-  using Sharing = Suite<CheatCase<Crime::kSharesState>>;
-  EXPECT_EQ(Sharing::RunsDiffer(1), "");
-  EXPECT_EQ(Sharing::ForkDiffers(1), "the fork of the fork differs after step 0");
+  const Checks sharing = ChecksOf<CheatCase<Crime::kSharesState>>();
+  EXPECT_EQ(sharing.RunsDiffer(1), "");
+  EXPECT_EQ(sharing.ForkDiffers(1), "the fork of the fork differs after step 0");
 }
 
 TEST(ConformanceBurglars, DetectsADurableFieldThatIsNotWritten) {
-  EXPECT_NE(Suite<CheatCase<Crime::kForgetsToWrite>>::ReplayDiffers(1).find("recovers a different durable state"),
+  EXPECT_NE(ChecksOf<CheatCase<Crime::kForgetsToWrite>>().ReplayDiffers(1).find("recovers a different durable state"),
             std::string::npos);
 }
 

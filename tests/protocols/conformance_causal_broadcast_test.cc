@@ -9,11 +9,7 @@
 
 RUN_OF_PROGRAM(causal_broadcast::Node);
 RUN_OF_PROGRAM(causal_broadcast::NodeOf<convergence::MultiValue>);
-RUN_OF_PROGRAM(collector::NodeOf<causal_broadcast::NodeOf<machines::SpanStore>>);
-
-// storm_test.cc uses these instantiations too.
-template struct harness::Stage<causal_broadcast::Node>;
-template struct harness::Stage<causal_broadcast::NodeOf<convergence::MultiValue>>;
+COLLECTORS_OF_PROGRAM(causal_broadcast::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -28,8 +24,9 @@ struct CausalBroadcastWithClients : WithoutAgreement<causal_broadcast::Node> {};
 struct CausalBroadcastWithSiblings : WithoutAgreement<causal_broadcast::NodeOf<convergence::MultiValue>> {};
 struct CollectorsOverCausalBroadcast : Collectors<causal_broadcast::NodeOf<machines::SpanStore>> {};
 
-using Cases = testing::Types<CausalBroadcastWithClients, CausalBroadcastWithSiblings, CollectorsOverCausalBroadcast>;
-INSTANTIATE_TYPED_TEST_SUITE_P(CausalBroadcast, Conformance, Cases, CaseNames);
+using CausalBroadcastCases =
+    testing::Types<CausalBroadcastWithClients, CausalBroadcastWithSiblings, CollectorsOverCausalBroadcast>;
+INSTANTIATE_TYPED_TEST_SUITE_P(CausalBroadcast, Conformance, CausalBroadcastCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

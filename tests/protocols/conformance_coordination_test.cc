@@ -14,6 +14,7 @@
 RUN_OF_PROGRAM(barrier::Node);
 RUN_OF_PROGRAM(batch_collectors::Node);
 RUN_OF_PROGRAM(fenced_lock::Node);
+RUN_OF_PROGRAM(redlock::Node);
 RUN_OF_PROGRAM(saga::Node);
 RUN_OF_PROGRAM(two_phase_commit::Node);
 
@@ -75,8 +76,9 @@ struct Sagas {
   }
 };
 
-using Cases = testing::Types<FencedLockOverZab, BarrierOverMultiPaxos, BatchCollectorsOverRaft, LocalCommit, Sagas>;
-INSTANTIATE_TYPED_TEST_SUITE_P(Coordination, Conformance, Cases, CaseNames);
+using CoordinationCases =
+    testing::Types<FencedLockOverZab, BarrierOverMultiPaxos, BatchCollectorsOverRaft, LocalCommit, Sagas>;
+INSTANTIATE_TYPED_TEST_SUITE_P(Coordination, Conformance, CoordinationCases, CaseNames);
 
 // Redlock violates its invariant, but must conform to the simulator's rules like any other protocol.
 struct Redlock {
@@ -86,9 +88,9 @@ struct Redlock {
 };
 
 TEST(ConformanceOfRedlock, ItIsDeterministicForksAndRecovers) {
-  EXPECT_EQ(Suite<Redlock>::RunsDiffer(1), "");
-  EXPECT_EQ(Suite<Redlock>::ForkDiffers(3), "");
-  EXPECT_EQ(Suite<Redlock>::ReplayDiffers(5), "");
+  EXPECT_EQ(ChecksOf<Redlock>().RunsDiffer(1), "");
+  EXPECT_EQ(ChecksOf<Redlock>().ForkDiffers(3), "");
+  EXPECT_EQ(ChecksOf<Redlock>().ReplayDiffers(5), "");
 }
 
 }  // namespace

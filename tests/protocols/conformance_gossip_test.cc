@@ -9,11 +9,7 @@
 
 RUN_OF_PROGRAM(gossip::Node);
 RUN_OF_PROGRAM(gossip::NodeOf<convergence::MultiValue>);
-RUN_OF_PROGRAM(collector::NodeOf<gossip::NodeOf<machines::SpanStore>>);
-
-// storm_test.cc uses these instantiations too.
-template struct harness::Stage<gossip::Node>;
-template struct harness::Stage<gossip::NodeOf<convergence::MultiValue>>;
+COLLECTORS_OF_PROGRAM(gossip::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -31,8 +27,8 @@ struct GossipWithClients : WithoutAgreement<gossip::Node> {};
 struct GossipWithSiblings : WithoutAgreement<gossip::NodeOf<convergence::MultiValue>> {};
 struct CollectorsOverGossip : Collectors<gossip::NodeOf<machines::SpanStore>> {};
 
-using Cases = testing::Types<GossipWithClients, GossipWithSiblings, CollectorsOverGossip>;
-INSTANTIATE_TYPED_TEST_SUITE_P(Gossip, Conformance, Cases, CaseNames);
+using GossipCases = testing::Types<GossipWithClients, GossipWithSiblings, CollectorsOverGossip>;
+INSTANTIATE_TYPED_TEST_SUITE_P(Gossip, Conformance, GossipCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

@@ -7,7 +7,7 @@
 #include "tests/protocols/conformance.h"
 
 RUN_OF_PROGRAM(multi_paxos::Node);
-RUN_OF_PROGRAM(collector::NodeOf<multi_paxos::NodeOf<machines::SpanStore>>);
+COLLECTORS_OF_PROGRAM(multi_paxos::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -43,8 +43,8 @@ struct CollectorsOverMultiPaxos : Collectors<multi_paxos::NodeOf<machines::SpanS
   static constexpr std::size_t kNeverSent = 3;  // TakeOver, ReadIndex, ReadIndexReply
 };
 
-using Cases = testing::Types<MultiPaxosWithClients, CollectorsOverMultiPaxos>;
-INSTANTIATE_TYPED_TEST_SUITE_P(MultiPaxos, Conformance, Cases, CaseNames);
+using MultiPaxosCases = testing::Types<MultiPaxosWithClients, CollectorsOverMultiPaxos>;
+INSTANTIATE_TYPED_TEST_SUITE_P(MultiPaxos, Conformance, MultiPaxosCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

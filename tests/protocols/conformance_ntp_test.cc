@@ -7,7 +7,6 @@
 #include "tests/protocols/conformance.h"
 
 RUN_OF_PROGRAM(ntp::Node);
-template struct harness::Stage<ntp::Node>;
 
 namespace conformance {
 namespace {
@@ -34,8 +33,8 @@ struct NtpWithClients {
   }
 };
 
-using Cases = testing::Types<NtpWithClients>;
-INSTANTIATE_TYPED_TEST_SUITE_P(Ntp, Conformance, Cases, CaseNames);
+using NtpCases = testing::Types<NtpWithClients>;
+INSTANTIATE_TYPED_TEST_SUITE_P(Ntp, Conformance, NtpCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

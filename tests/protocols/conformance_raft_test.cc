@@ -8,8 +8,7 @@
 #include "tests/protocols/conformance.h"
 
 RUN_OF_PROGRAM(raft::Node);
-RUN_OF_PROGRAM(collector::NodeOf<raft::NodeOf<machines::SpanStore>>);
-extern template struct harness::Stage<raft::Node>;
+COLLECTORS_OF_PROGRAM(raft::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -43,29 +42,32 @@ struct CollectorsOverRaft : Collectors<raft::NodeOf<machines::SpanStore>> {
 
 // Adds two assemblers in front of the collectors. The assemblers crash too.
 struct TiersOverRaft : CollectorsOverRaft {
-  static constexpr bool kHasTiers = true;
-  static Experiment<Node> Prepare(std::uint32_t members) {
-    Experiment<Node> experiment = CollectorsOverRaft::Prepare(members);
+  static Trial Prepare(std::uint32_t members) {
+    Trial trial = CollectorsOverRaft::Prepare(members);
+    auto& config = trial.nodes.config.As<collector::Config>();
     collector::tiers::Tier tier;
     tier.nodes = {members, 2};
     tier.destinations = facts::kBackend;
     tier.assemble = {.quiet = 300ms, .timeout = 1s, .fetch_timeout = 200ms, .policies = {.latency = 0s}};
     tier.exporters = {
         {{0, members}, facts::kBackend, {.persistent = true, .timeout = 500ms, .retry = {true, 100ms, 400ms}}}};
-    auto traffic = std::make_shared<collector::Traffic>(*experiment.config.traffic);
+    auto traffic = std::make_shared<collector::Traffic>(*config.traffic);
     traffic->tiers = {std::make_shared<collector::tiers::Topology>(collector::tiers::Topology{{0, members}, {tier}}), 2,
                       2};
-    experiment.config.traffic = traffic;
-    auto plan = std::make_shared<sim::Plan>(*experiment.plan);
+    config.traffic = traffic;
+    auto plan = std::make_shared<sim::Plan>(*trial.plan);
     plan->tiers = {{"assembler", members, 2}};
     plan->faults.push_back(plan->faults.front());
     plan->faults.back().targets = {"tier:assembler/any"};
-    return {plan, experiment.config, {members, experiment.shape.nodes + 2}};
+    trial.plan = plan;
+    trial.nodes.shape.nodes += 2;
+    trial.never_sent -= 2;
+    return trial;
   }
 };
 
-using Cases = testing::Types<RaftWithClients, CollectorsOverRaft, TiersOverRaft>;
-INSTANTIATE_TYPED_TEST_SUITE_P(Raft, Conformance, Cases, CaseNames);
+using RaftCases = testing::Types<RaftWithClients, CollectorsOverRaft, TiersOverRaft>;
+INSTANTIATE_TYPED_TEST_SUITE_P(Raft, Conformance, RaftCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

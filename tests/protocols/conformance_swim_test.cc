@@ -7,9 +7,6 @@
 
 RUN_OF_PROGRAM(swim::Node);
 
-// swim_storm_test.cc uses this instantiation too.
-template struct harness::Stage<swim::Node>;
-
 namespace conformance {
 
 using namespace std::chrono_literals;
@@ -30,8 +27,8 @@ struct SwimWithClients {
   }
 };
 
-using Cases = testing::Types<SwimWithClients>;
-INSTANTIATE_TYPED_TEST_SUITE_P(Swim, Conformance, Cases, CaseNames);
+using SwimCases = testing::Types<SwimWithClients>;
+INSTANTIATE_TYPED_TEST_SUITE_P(Swim, Conformance, SwimCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

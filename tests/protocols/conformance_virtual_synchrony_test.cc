@@ -7,10 +7,7 @@
 #include "tests/protocols/conformance.h"
 
 RUN_OF_PROGRAM(virtual_synchrony::Node);
-RUN_OF_PROGRAM(collector::NodeOf<virtual_synchrony::NodeOf<machines::SpanStore>>);
-
-// storm_test.cc uses these instantiations too.
-template struct harness::Stage<virtual_synchrony::Node>;
+COLLECTORS_OF_PROGRAM(virtual_synchrony::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -27,8 +24,8 @@ namespace {
 struct VirtualSynchronyWithClients : WithoutAgreement<virtual_synchrony::Node> {};
 struct CollectorsOverVirtualSynchrony : Collectors<virtual_synchrony::NodeOf<machines::SpanStore>> {};
 
-using Cases = testing::Types<VirtualSynchronyWithClients, CollectorsOverVirtualSynchrony>;
-INSTANTIATE_TYPED_TEST_SUITE_P(VirtualSynchrony, Conformance, Cases, CaseNames);
+using VirtualSynchronyCases = testing::Types<VirtualSynchronyWithClients, CollectorsOverVirtualSynchrony>;
+INSTANTIATE_TYPED_TEST_SUITE_P(VirtualSynchrony, Conformance, VirtualSynchronyCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

@@ -7,7 +7,7 @@
 #include "tests/protocols/conformance.h"
 
 RUN_OF_PROGRAM(zab::Node);
-RUN_OF_PROGRAM(collector::NodeOf<zab::NodeOf<machines::SpanStore>>);
+COLLECTORS_OF_PROGRAM(zab::NodeOf<machines::SpanStore>);
 
 namespace conformance {
 
@@ -49,8 +49,8 @@ struct CollectorsOverZab : Collectors<zab::NodeOf<machines::SpanStore>> {
   static constexpr std::size_t kNeverSent = 2;  // a span store has no reads: Sync, Synced
 };
 
-using Cases = testing::Types<ZabWithClients, CollectorsOverZab>;
-INSTANTIATE_TYPED_TEST_SUITE_P(Zab, Conformance, Cases, CaseNames);
+using ZabCases = testing::Types<ZabWithClients, CollectorsOverZab>;
+INSTANTIATE_TYPED_TEST_SUITE_P(Zab, Conformance, ZabCases, CaseNames);
 
 }  // namespace
 }  // namespace conformance

@@ -6,10 +6,9 @@
 
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
-#include "sim/engine/world.h"
-#include "tools/conformance/witness.h"
+#include "tests/harness/world.h"
 
-extern template struct harness::Stage<raft::Node>;
+RUN_OF_PROGRAM(raft::Node);
 
 namespace partial_connectivity_test {
 namespace {
@@ -59,16 +58,16 @@ struct Counter : harness::Witness<raft::Node> {
 Progress Play(const char* shape, raft::Switch defence, std::uint64_t seed, core::Between latency) {
   raft::Config config;
   config.pre_vote = config.check_quorum = defence;
-  sim::World<raft::Node> world(PlanOf(shape, latency), config, {5, 5}, seed);
+  harness::World<raft::Node> world(PlanOf(shape, latency), config, {5, 5}, seed);
   Counter counter;
-  harness::Start(world, counter);
-  while (world.now() < kFrom) harness::Step(world, counter);
+  world.Start(counter);
+  while (world.now() < kFrom) world.Step(counter);
   const std::uint64_t answered = world.requests().answered;
   counter.progress = {};
   counter.since = world.now();
   while (world.now() < kUntil) {
     counter.now = world.now();
-    harness::Step(world, counter);
+    world.Step(counter);
   }
   counter.progress.longest = std::max(counter.progress.longest, world.now() - counter.since);
   counter.progress.answered = world.requests().answered - answered;

@@ -9,7 +9,7 @@
 
 #include "gtest/gtest.h"
 #include "protocols/core/env.h"
-#include "sim/engine/world.h"
+#include "tests/harness/world.h"
 #include "tests/paths.h"
 
 // [quoted in docs/protocols/writing-a-protocol.md]
@@ -81,11 +81,11 @@ namespace {
 using namespace std::chrono_literals;
 
 // Records the number that each node has announced, and counts how often a node fell below it.
-struct Promises : sim::NoObserver {
+struct Promises : harness::Witness<highest::Node> {
   std::map<core::NodeId, std::uint64_t> reached;
   int broken = 0;
 
-  void OnFact(core::NodeId node, const highest::Node::Fact& fact) {
+  void OnFact(core::NodeId node, const highest::Node::Fact& fact) override {
     const std::uint64_t number = std::get<highest::Reached>(fact).number;
     broken += number <= reached[node];
     reached[node] = number;
@@ -119,7 +119,7 @@ struct Played {
 
 Played Play(const sim::Plan& plan, core::Mutation mutation) {
   Played played;
-  sim::World<highest::Node> world(std::make_shared<sim::Plan>(plan), {}, {3, 3}, 1, mutation);
+  harness::World<highest::Node> world(std::make_shared<sim::Plan>(plan), {}, {3, 3}, 1, mutation);
   world.Start(played.promises);
   while (world.Step(played.promises)) {
   }

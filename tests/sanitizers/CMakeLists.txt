@@ -1,6 +1,6 @@
 # The tests that CI always runs under sanitizers. The presets asan-readers and tsan build them in place of the others.
 #
-# Most of a full build goes to the protocol bindings, so the command line here knows only Raft and the plain backend.
+# To save compiling the other bindings, the command line here knows only Raft and the plain backend.
 # Each preset also has a planted bug, which its sanitizer must report.
 
 # With much address randomisation, a relocatable program may land in memory that the sanitizers reserve.

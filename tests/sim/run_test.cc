@@ -10,6 +10,7 @@
 #include "invariants/invariant.h"
 #include "protocols/core/env.h"
 #include "protocols/core/facts.h"
+#include "tools/conformance/run.h"
 
 namespace run_test {
 namespace {
@@ -75,8 +76,7 @@ sim::Report Play(bool keep_going, std::uint64_t max_events = 1000, const std::st
   plan->storm = 1s;
   plan->max_events = max_events;
   plan->until = until;
-  invariants::Panel<Scoundrel> panel;
-  return sim::Run<Scoundrel>(plan, {}, {2, 2}, panel, {.seed = 1, .keep_going = keep_going});
+  return harness::Run<Scoundrel>(*plan, {}, {2, 2}, {.seed = 1, .keep_going = keep_going});
 }
 
 std::map<std::string, sim::Outcome> Outcomes(const sim::Report& report) {

@@ -18,7 +18,7 @@
 #include <vector>
 
 #include "invariants/answer_view.h"
-#include "invariants/invariant.h"
+#include "invariants/panel.h"
 #include "protocols/collector/reading.h"
 #include "sim/plan.h"
 #include "tools/binding/observer.h"
@@ -34,7 +34,7 @@ class TraceAudit final : public collector::Auditor {
   TraceAudit& operator=(const TraceAudit&) = delete;
 
   // Call it before the run starts, and add the result to the panel as an observer.
-  invariants::Monitor& Watch(const invariants::internal::Seats& panel) {
+  invariants::Monitor& Watch(const invariants::Panel& panel) {
     panel_ = &panel;
     return healing_;
   }
@@ -68,7 +68,7 @@ class TraceAudit final : public collector::Auditor {
   const std::uint64_t seed_;
   const std::vector<core::NodeId> servers_;
   const std::size_t window_;
-  const invariants::internal::Seats* panel_ = nullptr;
+  const invariants::Panel* panel_ = nullptr;
   Observer<TraceAudit, std::variant<facts::TimeToSettle, facts::InCore>> healing_{{this}};
 
   std::vector<Progress> traces_;

@@ -8,6 +8,7 @@
 #include "absl/strings/str_cat.h"
 #include "invariants/answer_view.h"
 #include "invariants/span_ledger.h"
+#include "protocols/collector/collector.h"
 #include "protocols/collector/tiers/topology.h"
 #include "protocols/core/facts/member_facts.h"
 #include "protocols/core/facts/range_facts.h"
@@ -17,14 +18,20 @@
 #include "tools/binding/applicability/exclusions.h"
 #include "tools/binding/availability.h"
 #include "tools/binding/backstops.h"
+#include "tools/binding/collector_checker.h"
 #include "tools/binding/hops.h"
 #include "tools/binding/observer.h"
 #include "tools/binding/readers.h"
 #include "tools/binding/span_account.h"
 #include "tools/binding/tallies/detection_tally.h"
+#include "tools/binding/tallies/span_timer.h"
+#include "tools/binding/tallies/span_waits.h"
 #include "tools/binding/tallies/stale_tally.h"
+#include "tools/binding/tallies/tier_tally.h"
 #include "tools/binding/tallies/transaction_tally.h"
 #include "tools/binding/witness/witness.h"
+#include "tools/binding/workloads/workload_driver.h"
+#include "tools/inputs/histories/history_recorder.h"
 #include "tools/inputs/histories/workload_recorder.h"
 
 namespace tools::internal {
@@ -86,8 +93,9 @@ void HintAtServiceRule(sim::Plan& plan) {
 }
 
 std::string RefusesOrder(const BoundProtocol& bound, const sim::Plan& plan, core::Order::Kind kind) {
-  if (kind == core::Order::Kind::kAdd && bound.gets_new_disks) return "";
-  if (!bound.takes_orders) {
+  const core::NodeType* const type = bound.of_clients;
+  if (kind == core::Order::Kind::kAdd && type != nullptr && type->gets_new_disks()) return "";
+  if (type == nullptr || !type->takes_orders) {
     return absl::StrCat(plan.protocol, " accepts no such command: an operator cannot choose its members or its leader");
   }
   if (kind != core::Order::Kind::kRemove || !bound.config.check(plan).ok()) return "";
@@ -103,17 +111,17 @@ bool IsOnlyForWitness(std::string_view fact) {
 }
 
 // Those facts come last in a collector's list. A user's protocol may have its own of the same names.
-Vocabulary VocabularyOf(Names names) {
+Vocabulary VocabularyWith(const core::NodeType& type, core::NodeType::Names facts, core::NodeType::Names messages) {
   constexpr auto& kHidden = core::kTypeNames<facts::OnlyForWitness>;
-  if (names.facts.size() > kHidden.size() && std::ranges::equal(names.facts.last(kHidden.size()), kHidden))
-    names.facts = names.facts.first(names.facts.size() - kHidden.size());
-  if (!names.facts.empty() && names.facts.back() == core::TypeName<facts::UpdatesKnown>())  // see range_facts.h
-    names.facts = names.facts.first(names.facts.size() - 1);
-  return {{names.facts.begin(), names.facts.end()},
-          {names.messages.begin(), names.messages.end()},
-          {names.states.begin(), names.states.end()},
+  if (facts.size() > kHidden.size() && std::ranges::equal(facts.last(kHidden.size()), kHidden))
+    facts = facts.first(facts.size() - kHidden.size());
+  if (!facts.empty() && facts.back() == core::TypeName<facts::UpdatesKnown>())  // see range_facts.h
+    facts = facts.first(facts.size() - 1);
+  return {{facts.begin(), facts.end()},
+          {messages.begin(), messages.end()},
+          {type.states.begin(), type.states.end()},
           {},
-          names.probes};
+          type.probes};
 }
 
 std::vector<const FactType*> AddressesOf(std::span<const FactType> types) {
@@ -155,31 +163,58 @@ core::Duration MakeTimeForFinalReads(sim::Plan& plan) {
   return time;
 }
 
-bool DeclaresDeaths(const WorldOfClients& world) {
-  return std::ranges::count(world.facts, invariants::TagOf<facts::MemberDeclaredDead>()) > 0 ||
-         std::ranges::count(world.facts, invariants::TagOf<facts::ViewInstalled>()) > 0;
+bool DescribesRequests(const WorldOfClients& world) { return world.type->clients.describe_request != nullptr; }
+
+bool DeclaresDeaths(const core::NodeType& type) {
+  return type.PlaceOf<facts::MemberDeclaredDead>() || type.PlaceOf<facts::ViewInstalled>();
+}
+
+// Gives the panel the bounds of the run's guarantees. Their facts are the last of `run.supplied`.
+void SupplyPromises(const PreparedRun& run, invariants::Panel& panel) {
+  const std::size_t first = run.supplied.size() - std::variant_size_v<Bounds>;
+  for (const Bounds& bounds : BoundsOf(*run.plan))
+    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, first + bounds.index(), &fact); }, bounds);
+}
+
+struct ClientsRun : PreparedRun {
+  HistoryRecorder* recorder = nullptr;
+  std::vector<invariants::Monitor*> observers{};
+  WorkloadDriver* driver = nullptr;  // for nodes that take core::ClientCall
+};
+
+sim::Report PlayClients(const WorldOfClients& world, const ClientsRun& run) {
+  invariants::Announcer announcer = AnnouncerOf(*world.type);
+  if (run.driver != nullptr) announcer.of_workload = run.driver->invariant();
+  announcer.supplied = run.supplied;
+  PanelChecker checker(announcer, run.silent);
+  checker.TakeCallsFrom(run.driver);
+  if (run.driver == nullptr) checker.RecordHistory(run.recorder);
+  for (invariants::Monitor* observer : run.observers) checker.panel().AddObserver(*observer);
+  SupplyPromises(run, checker.panel());
+  return sim::Run(run.plan, {world.type, world.config.make(*run.plan), run.shape, world.config.revise}, checker,
+                  run.options);
 }
 
 // Runs the protocol, and also counts its transactions and deaths and records its workload's history, if it has those.
 sim::Report PlayObserved(const Job& job, const WorldOfClients& world, ClientsRun& run) {
   TransactionTally tally;
   TallyObserver counting({&tally});
-  const bool commits = std::ranges::count(world.facts, invariants::TagOf<facts::TransactionPrepared>()) > 0;
+  const bool commits = world.type->PlaceOf<facts::TransactionPrepared>().has_value();
   if (commits) run.observers.push_back(&counting);
-  const std::string_view workload = WorkloadOf(world.facts);
+  const std::string_view workload = WorkloadOf(world.type->fact_tags);
   WorkloadRecorder recorder(workload);
   WorkloadObserver recording({&recorder});
   const bool records = job.options.history != nullptr && !workload.empty();
   if (records) run.observers.push_back(&recording);
   DetectionTally detection(*run.plan);
   Observer<DetectionTally, DetectionTally::Facts> detecting({&detection});
-  const bool detects = job.options.has_measures && DeclaresDeaths(world);
+  const bool detects = job.options.has_measures && DeclaresDeaths(*world.type);
   if (detects) run.observers.push_back(&detecting);
   StaleTally stale;
   Observer<StaleTally, StaleTally::Facts> reading({&stale});
-  if (world.describes_requests) run.observers.push_back(&reading);
+  if (DescribesRequests(world)) run.observers.push_back(&reading);
   if (job.options.span_observer != nullptr) run.observers.push_back(job.options.span_observer);
-  sim::Report report = world.play(run);
+  sim::Report report = PlayClients(world, run);
   run.observers.clear();
   if (commits) report.transactions = tally.Counts(core::TrueTime{report.simulated});
   if (report.levels) report.levels->stale_reads = stale.stale_reads();
@@ -199,14 +234,6 @@ absl::StatusOr<sim::Report> PlayJudged(const Job& job, const WorldOfClients& wor
   return report;
 }
 
-}  // namespace
-
-void SupplyPromises(const PreparedRun& run, invariants::internal::Seats& panel) {
-  const std::size_t first = run.supplied.size() - std::variant_size_v<Bounds>;
-  for (const Bounds& bounds : BoundsOf(*run.plan))
-    std::visit([&](const auto& fact) { panel.OnSupplied(facts::kNobody, first + bounds.index(), &fact); }, bounds);
-}
-
 absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world) {
   if (absl::Status status = world.config.check(*job.plan); !status.ok()) return status;
   const Cluster cluster = world.config.cluster(*job.plan);
@@ -214,24 +241,23 @@ absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients&
   if (absl::Status status = CheckServiceRule(*plan); !status.ok()) return status;
   HintAtServiceRule(*plan);
   // A failure detector has no leader to keep, but owes its accuracy on the same timely network.
-  if (std::ranges::count(world.facts, invariants::TagOf<facts::MemberAccused>()) > 0 && !plan->elects &&
-      sim::Revisions(*plan).empty())
+  if (world.type->PlaceOf<facts::MemberAccused>() && !plan->elects && sim::Revisions(*plan).empty())
     plan->answer_within = cluster.needs.answer;
   plan->settle_needed = sim::SettleNeeded(*plan);
   std::vector<invariants::FactTag> unstated = invariants::NotPromised(cluster.promise);
   unstated.insert(unstated.end(), cluster.silent.begin(), cluster.silent.end());
-  if (!world.describes_requests) {
+  if (!DescribesRequests(world)) {
     for (const invariants::FactTag fact : core::internal::kTagsOf<BoundsOfCallers>) unstated.push_back(fact);
   }
-  Exclude({.unstated = unstated, .has_model = world.takes_calls}, *plan);
+  Exclude({.unstated = unstated, .has_model = world.type->clients.takes_calls}, *plan);
   ClientsRun run{
       {plan, {plan->nodes, plan->nodes}, job.options, SilentFacts(plan->exclusions), core::internal::kTagsOf<Bounds>}};
   std::optional<WorkloadDriver> driver;
-  if (world.takes_calls)
+  if (world.type->clients.takes_calls)
     run.driver = &driver.emplace(*plan, WorkloadDriver::Options{.time_for_reads = MakeTimeForFinalReads(*plan)});
   std::optional<HistoryRecorder> recorder;
-  if (world.describes_requests && job.options.history != nullptr && WorkloadOf(world.facts).empty())
-    run.recorder = &recorder.emplace(world.tells_stores);
+  if (DescribesRequests(world) && job.options.history != nullptr && WorkloadOf(world.type->fact_tags).empty())
+    run.recorder = &recorder.emplace(world.type->PlaceOf<facts::ValueStored>().has_value());
   absl::StatusOr<sim::Report> report = PlayJudged(job, world, run);
   if (!report.ok()) return report;
   DropIdleBackstops(*plan, *report);
@@ -257,10 +283,7 @@ void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const 
     run.spans->read += recorded.batch.spans().size();
 }
 
-invariants::Monitor& WatchForAudit(const CollectorsRun& run, const invariants::internal::Seats& panel) {
-  return run.audit->Watch(panel);
-}
-
+// Adds `queries` to `run.timed`. A hidden store has lost the spans that the audit misses.
 void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
                   const CollectorsRun& run) {
   if (logs.answers() == nullptr || run.timed == nullptr) return;
@@ -270,6 +293,33 @@ void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core
   *run.spans = tally.CountsByAnswers(logs);
   run.spans->read = read;
   if (run.tiers != nullptr) run.tier_counts->traces = run.tiers->CountsByAnswers(logs);
+}
+
+}  // namespace
+
+sim::Report PlayCollectors(const CollectorsRun& run) {
+  const sim::Plan& plan = *run.plan;
+  const Configuration& substrate = run.world.config;
+  invariants::Announcer announcer = AnnouncerOf(*run.world.type);
+  announcer.has_tiers = run.tiers != nullptr;
+  announcer.supplied = run.supplied;
+  CollectorChecker checker(announcer, run.silent, {run.tiers, run.timer, run.waits, run.witness});
+  invariants::Panel& panel = checker.panel();
+  if (run.transactions != nullptr && run.world.type->PlaceOf<facts::TransactionPrepared>())
+    panel.AddObserver(*run.transactions);
+  if (run.observer != nullptr) panel.AddObserver(*run.observer);
+  if (run.audit != nullptr) panel.AddObserver(run.audit->Watch(panel));
+  SupplyPromises(run, panel);
+  collector::Config config{substrate.make(plan), plan.nodes, run.traffic, run.assignment, plan.storm, run.reading};
+  const auto revise = [&substrate](core::Any& of_node, const core::Parameter& parameter) {
+    substrate.revise(of_node.As<collector::Config>().substrate, parameter);
+  };
+  sim::Report report =
+      sim::Run(run.plan, {run.world.type, core::Any::Of(std::move(config)), run.shape, revise}, checker, run.options);
+  CountSpans(checker.tally(), panel.logs(), run);
+  CountAnswers(checker.tally(), panel.logs(), panel.now(), run);
+  FinishTimer(checker.tally(), panel.logs(), panel.now(), run);
+  return report;
 }
 
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world) {
@@ -293,6 +343,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   plan->exports.applications = assignment->applications();
   Exclude({.traffic = job.traffic.get(), .unstated = cluster.silent}, *plan);
   CollectorsRun run{{plan, shape, job.options, SilentFacts(plan->exclusions), core::internal::kTagsOf<Bounds>},
+                    world,
                     job.traffic,
                     assignment,
                     &spans};
@@ -318,7 +369,7 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   run.observer = job.options.span_observer;
   std::optional<witness::Witness> witness;
   if (job.options.has_witness) {
-    run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes);
+    run.witness = &witness.emplace(*job.traffic, *assignment, plan->nodes, world.type->fact_tags);
     run.supplied = core::internal::kTagsOf<core::JoinVariants<witness::Supplied, Bounds>>;
   }
   const SpanTimer::Backend backend = TimedBackendOf(*job.traffic, *plan);
@@ -354,36 +405,45 @@ absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfColle
   return report;
 }
 
+// No fault is aimed at readers, so a run's draws are the same with and without them.
+Vocabulary VocabularyOf(const collector::CollectorType& type) {
+  return VocabularyWith(
+      type, type.fact_names.first(type.fact_names.size() - std::variant_size_v<facts::OfReaders>),
+      type.message_names.first(type.message_names.size() - std::variant_size_v<collector::ReaderMessage>));
+}
+
 Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {
-  const std::string workload(WorkloadOf(bound.facts));
+  Protocol entry;
+  entry.name = name;
+  entry.summary = summary;
+  entry.parameters = bound.parameters();
+  entry.check = bound.config.check;
+  entry.patience = bound.config.patience;
+  entry.draw_config = bound.draw_config;
+  entry.histories = bound.histories;
+  if (const core::NodeType* const type = bound.of_clients) {
+    entry.run = [world_of = bound.clients](const Job& job) { return RunWithClients(job, world_of(*job.plan)); };
+    entry.of_clients = VocabularyWith(*type, type->fact_names, type->message_names);
+    entry.workload = WorkloadOf(type->fact_tags);
+    entry.commits = type->PlaceOf<facts::Committed>().has_value();
+    entry.takes_calls = type->clients.takes_calls;
+  }
+  if (const collector::CollectorType* const type = bound.collectors.type) {
+    entry.collect = [world = bound.collectors](const Job& job) { return RunWithCollectors(job, world); };
+    entry.of_collectors = VocabularyOf(*type);
+    entry.answers_queries = type->substrate.answers_queries();
+  }
+  entry.needs = bound.needs;
+  entry.refuses = [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); };
+  entry.known_bad = bound.known_bad;
+  entry.origin = origin;
   // The usual names of such a parameter.
-  const std::string compared(bound.compared.value_or(workload.empty() ? "reads" : "decision"));
-  return {std::string(name),
-          std::string(summary),
-          bound.parameters(),
-          bound.config.check,
-          bound.config.patience,
-          bound.draw_config,
-          bound.histories,
-          bound.run,
-          bound.collect,
-          VocabularyOf(bound.of_clients),
-          VocabularyOf(bound.of_collectors),
-          bound.needs,
-          [bound](const sim::Plan& plan, core::Order::Kind kind) { return RefusesOrder(bound, plan, kind); },
-          workload,
-          bound.known_bad,
-          origin,
-          compared,
-          bound.commits,
-          bound.has_log,
-          AddressesOf(bound.fact_types),
-          AddressesOf(bound.span_fact_types),
-          [config = bound.config](const sim::Plan& plan) { return config.cluster(plan).silent; },
-          {},
-          {},
-          bound.takes_calls,
-          bound.answers_queries};
+  entry.compared = bound.compared.value_or(entry.workload.empty() ? "reads" : "decision");
+  entry.has_log = bound.has_log;
+  entry.fact_types = AddressesOf(bound.fact_types);
+  entry.span_fact_types = AddressesOf(bound.span_fact_types);
+  entry.silent = [config = bound.config](const sim::Plan& plan) { return config.cluster(plan).silent; };
+  return entry;
 }
 
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin) {

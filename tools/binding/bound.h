@@ -11,19 +11,20 @@
 
 #include "absl/status/statusor.h"
 #include "invariants/invariant.h"
-#include "sim/run.h"
+#include "sim/engine/nodes.h"
 #include "tools/binding/catalog.h"
 #include "tools/binding/fact_types.h"
-#include "tools/binding/tallies/span_tally.h"
-#include "tools/binding/workloads/workload_driver.h"
-#include "tools/inputs/histories/history_recorder.h"
 
 namespace collector::inline shipped {
+class CollectorType;
 struct Reading;
-}
+}  // namespace collector::inline shipped
 namespace tools {
+class SpanTimer;
+class SpanWaits;
+class TierTally;
 class TraceAudit;
-}
+}  // namespace tools
 namespace tools::witness {
 class Witness;
 }
@@ -48,6 +49,9 @@ struct Configuration {
   absl::Status (*check)(const sim::Plan&);
   core::Duration (*patience)(const sim::Plan&);
   Cluster (*cluster)(const sim::Plan&);
+  // These two are for the node's own Config.
+  core::Any (*make)(const sim::Plan&);
+  void (*revise)(core::Any& config, const core::Parameter&);
 };
 
 sim::ExportTimes ExportTimesOf(const collector::Traffic& traffic);
@@ -60,82 +64,59 @@ struct PreparedRun {
   std::vector<invariants::FactTag> silent;          // facts that cannot be announced in it
   std::span<const invariants::FactTag> supplied{};  // see invariants::Panel
 };
-// Gives the panel the bounds of the run's guarantees. Their facts are the last of `run.supplied`.
-void SupplyPromises(const PreparedRun& run, invariants::internal::Seats& panel);
-
-struct ClientsRun : PreparedRun {
-  HistoryRecorder* recorder = nullptr;
-  std::vector<invariants::Monitor*> observers{};
-  WorkloadDriver* driver = nullptr;  // for nodes that take core::ClientCall
-};
 
 struct WorldOfClients {
   Configuration config;
-  bool describes_requests;
-  bool tells_stores;
-  sim::Report (*play)(const ClientsRun&);
-  std::span<const invariants::FactTag> facts{};  // that its nodes may announce
-  bool takes_calls = false;
+  const core::NodeType* type;
 };
-absl::StatusOr<sim::Report> RunWithClients(const Job& job, const WorldOfClients& world);
 
+struct WorldOfCollectors;
 struct CollectorsRun : PreparedRun {
+  const WorldOfCollectors& world;
   std::shared_ptr<const collector::Traffic> traffic;
   std::shared_ptr<const collector::Assignment> assignment;
-  sim::SpanCounts* spans = nullptr;        // filled by CountSpans
+  sim::SpanCounts* spans = nullptr;        // filled after the run
   TierTally* tiers = nullptr;              // null: there are none
-  sim::TierCounts* tier_counts = nullptr;  // with tiers, filled by CountSpans
+  sim::TierCounts* tier_counts = nullptr;  // with tiers, filled after the run
 
   invariants::Monitor* transactions = nullptr;  // counts them, if the protocol has any
   invariants::Monitor* observer = nullptr;
   witness::Witness* witness = nullptr;
-  std::optional<sim::SpanCounts>* spans_after_loss = nullptr;  // filled by CountSpans; see span_account.h
+  std::optional<sim::SpanCounts>* spans_after_loss = nullptr;  // filled after the run; see span_account.h
   SpanTimer* timer = nullptr;
   SpanWaits* waits = nullptr;
-  sim::ServiceLevels* timed = nullptr;            // with a timer, filled by FinishTimer
+  sim::ServiceLevels* timed = nullptr;            // with a timer, filled after the run
   std::shared_ptr<collector::Reading> reading{};  // null: there are no readers
   TraceAudit* audit = nullptr;
 };
-// For a run with an audit: returns the observer that the panel must get.
-invariants::Monitor& WatchForAudit(const CollectorsRun& run, const invariants::internal::Seats& panel);
-// Adds `queries` to `run.timed`. A hidden store has lost the spans that the audit misses.
-void CountAnswers(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
-                  const CollectorsRun& run);
-void CountSpans(const SpanTally& tally, const invariants::LogViews& logs, const CollectorsRun& run);
-void FinishTimer(const SpanTally& tally, const invariants::LogViews& logs, core::TrueTime now,
-                 const CollectorsRun& run);
+sim::Report PlayCollectors(const CollectorsRun& run);
+
 struct WorldOfCollectors {
-  Configuration config;
-  sim::Report (*play)(const CollectorsRun&);
+  Configuration config{};
+  const collector::CollectorType* type = nullptr;
+  sim::Report (*play)(const CollectorsRun&) = PlayCollectors;
 };
 // If replaying the recorded traces takes longer than the storm, the storm is extended so that every export is sent.
 absl::StatusOr<sim::Report> RunWithCollectors(const Job& job, const WorldOfCollectors& world);
 
-struct Names {
-  std::span<const std::string_view> facts, messages;
-  std::span<const std::string_view> states{};
-  core::ProbeList& (*probes)() = nullptr;
-};
+// The facts and messages that can trigger a fault.
+Vocabulary VocabularyOf(const collector::CollectorType& type);
+
 // See Protocol.
 struct BoundProtocol {
   std::vector<Parameter> (*parameters)() = nullptr;
   Configuration config{};
   std::vector<core::Parameter> (*draw_config)(core::Duration, const scenarios::SwarmDraw&) = nullptr;
   core::Needs (*needs)(const sim::Plan&) = nullptr;
-  bool takes_orders = false;
-  bool gets_new_disks = false;
   bool (*histories)(const sim::Plan&) = nullptr;
-  absl::StatusOr<sim::Report> (*run)(const Job&) = nullptr;
-  absl::StatusOr<sim::Report> (*collect)(const Job&) = nullptr;
-  Names of_clients{}, of_collectors{};
-  std::span<const invariants::FactTag> facts{};  // the tags of of_clients.facts
+  const core::NodeType* of_clients = nullptr;  // null: it serves none
+  // Their world, which may have another state machine for some configurations.
+  WorldOfClients (*clients)(const sim::Plan&) = nullptr;
+  WorldOfCollectors collectors{};  // without a type: it carries none
   bool known_bad = false;
   std::optional<std::string_view> compared{};  // unset: the protocol does not declare it
-  bool commits = false;
   bool has_log = false;
   std::span<const FactType> fact_types{}, span_fact_types{};
-  bool takes_calls = false;
-  bool answers_queries = false;
 };
 Protocol CatalogEntryOf(std::string_view name, std::string_view summary, const BoundProtocol& bound, Origin origin);
 void AddBound(std::string_view name, std::string_view summary, const BoundProtocol& bound,

@@ -42,7 +42,7 @@ void AddUnlisted(Protocol protocol) {
 std::vector<std::string> Vocabulary::FaultPoints() const {
   std::vector<std::string> names;
   if (probes == nullptr) return names;
-  for (const core::Probe& point : probes().OfKind(core::Probe::Kind::kFaultPoint)) {
+  for (const core::Probe& point : probes->OfKind(core::Probe::Kind::kFaultPoint)) {
     if (names.empty() || names.back() != point.name) names.emplace_back(point.name);
   }
   return names;

@@ -41,9 +41,9 @@ struct Parameter {
 // The facts and messages of a protocol that can trigger a fault.
 struct Vocabulary {
   std::vector<std::string> facts, messages;
-  std::vector<std::string> states{};       // the node's `kStateNames`, which a fault can target
-  std::vector<std::string> actions{};      // these also trigger faults, and may have a pattern
-  core::ProbeList& (*probes)() = nullptr;  // not yet complete when a protocol is added
+  std::vector<std::string> states{};        // the node's `kStateNames`, which a fault can target
+  std::vector<std::string> actions{};       // these also trigger faults, and may have a pattern
+  const core::ProbeList* probes = nullptr;  // not yet complete when a protocol is added
 
   // Sorted, and each once.
   [[nodiscard]] std::vector<std::string> FaultPoints() const;

@@ -27,9 +27,8 @@ struct FactType {
   invariants::FactTag tag = nullptr;
   // Both are null if the type cannot be read.
   std::string (*shape)(int depth) = nullptr;
-  // Passes the fact to `logs` and then to `take`. False if the bytes are not exactly one such fact.
-  bool (*read)(std::string_view bytes, core::NodeId node, invariants::LogViews& logs,
-               absl::FunctionRef<void(const void*)> take) = nullptr;
+  // Passes the fact to `take`. False if the bytes are not exactly one such fact.
+  bool (*read)(std::string_view bytes, absl::FunctionRef<void(const void*)> take) = nullptr;
 };
 
 namespace fact_reading {
@@ -135,12 +134,10 @@ T Read(core::WireReader& in) {
 }
 
 template <class F>
-[[gnu::cold]] bool ReadFact(std::string_view bytes, core::NodeId node, invariants::LogViews& logs,
-                            absl::FunctionRef<void(const void*)> take) {
+[[gnu::cold]] bool ReadFact(std::string_view bytes, absl::FunctionRef<void(const void*)> take) {
   core::WireReader in{bytes};
   const F fact = Read<F>(in);
   if (!in.ok || !in.rest.empty()) return false;
-  logs.Observe(node, fact);
   take(&fact);
   return true;
 }

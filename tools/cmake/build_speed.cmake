@@ -17,18 +17,12 @@ endforeach()
 foreach(part protocols otlp_proto)
   target_compile_options(faultline_${part} PRIVATE $<$<CONFIG:Release>:-O2>)
 endforeach()
-# Inlining makes a protocol's world fast. These options inline more than -O3 and drop the passes that gain nothing here.
-# Dropping more passes slows runs down: without -ftree-pre, -fgcse and -fpeel-loops a binding compiles 4 % quicker, but
-# a message takes up to 5 % longer.
+# A binding has only a protocol's own code, which takes a tenth of a run.
+target_compile_options(faultline_bindings PRIVATE $<$<CONFIG:Release>:-O1>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
-  set(INLINING early-inlining-insns=24 max-inline-insns-single=200 max-inline-insns-auto=30 inline-min-speedup=15
-    inline-heuristics-hint-percent=600 inline-unit-growth=60)
-  list(TRANSFORM INLINING PREPEND --param=)
-  target_compile_options(faultline_bindings PRIVATE
-    "$<$<CONFIG:Release>:-O2;${INLINING};-fpeel-loops;-fno-tree-vectorize;-fno-schedule-insns2>")
   # The messages of violations give a rule a large stack frame, which must not keep it out of its only caller.
   target_compile_options(faultline_invariants PRIVATE --param=large-stack-frame=4000)
-  foreach(part protocols consistency)
+  foreach(part protocols sim consistency)
     # as much inlining as without unity
     target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)
   endforeach()
@@ -36,9 +30,6 @@ endif()
 
 # The coordination service instantiates three more consensus protocols. Their logic is fuzzed elsewhere, at full speed.
 set_source_files_properties(protocols/coordination/service.cc PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>)
-# The same holds for the applications and tiers in front of a standalone protocol's backend.
-set_source_files_properties(${BACKEND_BINDINGS} PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O1>
-  SKIP_PRECOMPILE_HEADERS ON)
 
 # Precompiles these headers for a target. Those of the project are given by their paths from the root of the tree. GCC's
 # result then suits every checkout. clang's has absolute paths anyway, so ccache must not share it.
@@ -51,7 +42,7 @@ function(faultline_precompile_headers target)
   target_precompile_headers(${target} PRIVATE ${ARGN})
 endfunction()
 
-# Precompiled headers save 7 % for each binding, and about 5 s for the tools in total. Each takes about 200 MB, so it
+# A precompiled header saves about 5 s for the tools in total. It takes about 200 MB, so it
 # has its own target, which is not installed. The libraries listed after FOR must have equal options.
 function(faultline_precompile name)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "FOR;HEADERS")
@@ -70,20 +61,27 @@ endfunction()
 
 # Compiled one by one, most sources spend their time on headers that all of them share.
 if(FAULTLINE_UNITY)
-  foreach(part core protocols sim consistency invariants scenarios)
+  foreach(part core protocols consistency invariants scenarios)
     set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
   endforeach()
   set_target_properties(faultline_consistency PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # no group should take over 30 s
-  faultline_precompile(bind_header FOR bindings HEADERS tools/bind.h)
   faultline_precompile(tools_header FOR tools main HEADERS tools/running/experiment.h scenarios/format/seed_file.h
     invariants/invariant.h sim/faults/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
     <condition_variable> <filesystem> <fstream> <mutex> <thread>)
-  # Mutants of tiers, and of the coordination service, replace one of these objects.
-  set_source_files_properties(protocols/collector/tiers/node.cc protocols/coordination/service.cc PROPERTIES
-    SKIP_UNITY_BUILD_INCLUSION ON)
-  set_target_properties(faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
-  set_source_files_properties(${SMALL_BINDINGS} PROPERTIES UNITY_GROUP small)
-  set_source_files_properties(${COORDINATION_BINDINGS} PROPERTIES UNITY_GROUP coordination)
+  # Mutants of applications, of tiers and of the coordination service replace one of these objects.
+  set_source_files_properties(protocols/collector/collector.cc protocols/collector/tiers/node.cc
+    protocols/coordination/service.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+  set_target_properties(faultline_sim faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
+  # The whole way of an event lies in one group, so that the compiler can inline it.
+  foreach(source ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
+    set(group observers)
+    if(source MATCHES "/sim/(engine|model)/.*$")
+      set(group engine)
+    elseif(source MATCHES "/sim/faults/.*$|/fault_table.cc$")
+      set(group faults)
+    endif()
+    set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
+  endforeach()
   # A folder is compiled as one group, unless a later pattern here matches. A small group would parse the same headers
   # again. A change of a command must not compile CLI11 again.
   set(GROUPS
@@ -93,6 +91,7 @@ if(FAULTLINE_UNITY)
     "programs/(collectors|runners|storage)/" clients
     "programs/(wire|s3)/" services
     "support/|inputs/histories/|binding/|running/fact_logs/" base
+    "binding/(witness/|tallies/(span|tier)_|[a-z_]*checker)" spans
     "commands/(command_line|pages)" parsing)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
@@ -107,9 +106,6 @@ if(FAULTLINE_UNITY)
     endwhile()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
-  # These see every span. They include little of the precompiled header.
-  set_source_files_properties(tools/binding/witness/witness.cc tools/binding/tallies/span_waits.cc PROPERTIES
-    COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
   # These see every step of a trial of `size`.
   set_source_files_properties(tools/sizing/backlog.cc tools/sizing/gauges.cc tools/sizing/trial_run.cc PROPERTIES
     UNITY_GROUP base)
@@ -118,7 +114,9 @@ if(FAULTLINE_UNITY)
     set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()
-  # The readers of traces need -O2, at which GCC 12 crashes on the precompiled header.
-  set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_traces_cxx.cxx
-    PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
+  # These see every span. They need -O2, at which GCC 12 crashes on the precompiled header.
+  foreach(group traces spans)
+    set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
+      PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
+  endforeach()
 endif()

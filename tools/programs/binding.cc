@@ -8,10 +8,10 @@
 #include "sim/liveness/time_bounds.h"
 #include "sim/programs/report.h"
 #include "sim/results/service_levels.h"
-#include "sim/run.h"
 #include "tools/binding/applicability/exclusions.h"
 #include "tools/binding/audit.h"
 #include "tools/binding/bound.h"
+#include "tools/binding/checker.h"
 #include "tools/binding/observer.h"
 #include "tools/programs/computer.h"
 #include "tools/programs/facts/fact_rules.h"
@@ -67,42 +67,50 @@ struct FirstBreach {
   }
 };
 
+invariants::Announcer AnnouncerOfPrograms(const Setup& setup) {
+  invariants::Announcer announcer = AnnouncerOf(Machines::type());
+  if (setup.driver) announcer.of_workload = setup.driver->invariant();
+  announcer.supplied = invariants::internal::kTagsOf<SuppliedFact>;
+  return announcer;
+}
+
 // Leaves the invariants of progress undecided if the run does not show that the programs are to blame.
-class ProgramsPanel : public Recording<invariants::Panel<Node>> {
+class ProgramsChecker final : public PanelChecker {
  public:
-  ProgramsPanel(HistoryRecorder* recorder, Cluster& cluster)
-      : Recording(recorder, cluster.setup.silent, false, cluster.setup.driver ? cluster.setup.driver->invariant() : "",
-                  invariants::internal::kTagsOf<SuppliedFact>),
-        cluster_(cluster) {
-    if (cluster.setup.driver) AddObserver(cluster.setup.driver->Attach(*this));
-    for (invariants::Monitor* observer : cluster.setup.observers) AddObserver(*observer);
-    AddObserver(breaches_);
-    if (cluster.setup.audit) AddObserver(cluster.setup.audit->Watch(*this));
-    if (cluster.announcements) cluster.fact_rules = &fact_rules_.emplace(cluster.setup, *cluster.announcements, *this);
+  ProgramsChecker(HistoryRecorder* recorder, Cluster& cluster)
+      : PanelChecker(AnnouncerOfPrograms(cluster.setup), cluster.setup.silent), cluster_(cluster) {
+    RecordHistory(recorder);
+    if (cluster.setup.driver) panel().AddObserver(cluster.setup.driver->Attach(panel()));
+    for (invariants::Monitor* observer : cluster.setup.observers) panel().AddObserver(*observer);
+    panel().AddObserver(breaches_);
+    if (cluster.setup.audit) panel().AddObserver(cluster.setup.audit->Watch(panel()));
+    if (cluster.announcements)
+      cluster.fact_rules = &fact_rules_.emplace(cluster.setup, *cluster.announcements, panel());
   }
-  void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
+  void OnEngineFact(core::NodeId node, const facts::Engine& fact) override {
     if (std::holds_alternative<facts::Closing>(fact)) cluster_.closing = true;
     const auto* const settle = std::get_if<facts::TimeToSettle>(&fact);
     if (settle != nullptr && EndsWhenStuck(cluster_.setup.plan)) cluster_.time_to_serve = settle->needed;
-    Recording::OnEngineFact(node, fact);
+    PanelChecker::OnEngineFact(node, fact);
     if (fact_rules_) fact_rules_->OnEngineFact(node, fact);
   }
+  void OnFact(core::NodeId node, const core::Any& fact) override { Tell(node, core::VariantOf<Fact>(fact)); }
   // The facts of failures have only a sentence, so their details come from the cluster.
-  void OnFact(core::NodeId announcer, const Fact& fact) {
+  void Tell(core::NodeId announcer, const Fact& fact) {
     const core::NodeId node = cluster_.workload.ActorOf(announcer, fact);
     if (!IsFailure(fact) || cluster_.failures.empty()) {
-      Recording::OnFact(node, fact);
+      panel().OnFact(node, fact.index(), core::internal::HeldBy(fact));
       if (fact_rules_) fact_rules_->OnFact(node, fact);
       return;
     }
     const std::vector<invariants::Monitor*> holding = Holding();
-    Recording::OnFact(node, fact);
+    panel().OnFact(node, fact.index(), core::internal::HeldBy(fact));
     for (invariants::Monitor* monitor : holding) {
       if (!monitor->violation.empty()) monitor->details = cluster_.failures.front();
     }
     cluster_.failures.pop_front();
   }
-  void AtEnd() {
+  void JudgeEnd() override {
     std::vector<std::string_view> progress = invariants::NamesWithAny(invariants::kOfHealedCore);
     std::erase_if(progress, [](std::string_view name) { return invariants::HasTraits(name, invariants::kOfLosses); });
     const bool has_clients = cluster_.setup.plan.workload.clients > 0;
@@ -115,39 +123,40 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
     if (fact_rules_ && !has_clients)
       std::erase_if(of_work, [&](std::string_view name) { return fact_rules_->Has(name); });
     if (!idle.empty() && !has_broken && !(has_clients && ServesWithoutFaults(cluster_.setup.job)))
-      Excuse(of_work, "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
+      panel().Excuse(of_work,
+                     "no " + idle + " ever succeeded, so see the logs for a wrong setting or a broken first start");
     for (const auto& computer : cluster_.computers) {
       if (const std::string work = computer->UnfinishedWork(); !work.empty())
         cluster_.setup.evidence.NoteUnfinished(cluster_.disabled = work);
     }
-    if (!cluster_.disabled.empty()) Excuse(progress, cluster_.disabled);
+    if (!cluster_.disabled.empty()) panel().Excuse(progress, cluster_.disabled);
     if (cluster_.disabled.empty() && !cluster_.damaged.empty())
-      Excuse(invariants::NamesWithAny(invariants::kOfService), cluster_.damaged);
+      panel().Excuse(invariants::NamesWithAny(invariants::kOfService), cluster_.damaged);
     const std::optional<sim::ReadersPlan>& readers = cluster_.setup.plan.readers;
     if (readers && cluster_.damaged_nodes.size() > readers->most_lost_nodes.value_or(0))
-      Excuse(invariants::NamesWithAny(invariants::kOfHealedCore),
-             cluster_.damaged + ", beyond traces.readers.lost_nodes");
-    const auto tell = [this](core::NodeId node, const Fact& fact) { OnFact(node, fact); };
-    for (const auto& computer : cluster_.computers) computer->EndRun(now(), tell);
+      panel().Excuse(invariants::NamesWithAny(invariants::kOfHealedCore),
+                     cluster_.damaged + ", beyond traces.readers.lost_nodes");
+    const auto tell = [this](core::NodeId node, const Fact& fact) { Tell(node, fact); };
+    for (const auto& computer : cluster_.computers) computer->EndRun(panel().now(), tell);
     cluster_.workload.AtEnd(tell);
     cluster_.workload.Witness([this](core::NodeId node, const SuppliedFact& fact) { return SupplyFact(node, fact); });
     if (const std::optional<sim::Ratio> share = cluster_.setup.plan.availability)
       tell(facts::kNobody, cluster_.setup.evidence.Successes(*share));
     if (fact_rules_) fact_rules_->AtEnd();
-    Recording::AtEnd();
+    PanelChecker::JudgeEnd();
   }
 
  private:
   std::vector<invariants::Monitor*> Holding() {
     std::vector<invariants::Monitor*> holding;
-    for (const auto& seat : seats()) {
+    for (const auto& seat : panel().seats()) {
       if (seat.monitor->violation.empty()) holding.push_back(seat.monitor.get());
     }
     return holding;
   }
   invariants::Monitor* SupplyFact(core::NodeId node, const SuppliedFact& fact) {
     const std::vector<invariants::Monitor*> holding = Holding();
-    std::visit([&](const auto& one) { OnSupplied(node, fact.index(), &one); }, fact);
+    std::visit([&](const auto& one) { panel().OnSupplied(node, fact.index(), &one); }, fact);
     const auto violated =
         std::ranges::find_if(holding, [](const auto* monitor) { return !monitor->violation.empty(); });
     return violated == holding.end() ? nullptr : *violated;
@@ -156,7 +165,7 @@ class ProgramsPanel : public Recording<invariants::Panel<Node>> {
   Cluster& cluster_;
   std::optional<FactRules> fact_rules_;
   FirstBreach first_breach_{cluster_};
-  Observer<FirstBreach, std::variant<invariants::Breach>> breaches_{{&first_breach_}};
+  tools::Observer<FirstBreach, std::variant<invariants::Breach>> breaches_{{&first_breach_}};
 };
 
 // Programs report no log versions, which the session guarantees need. The rules on vitals assume a known protocol.
@@ -283,10 +292,13 @@ absl::StatusOr<sim::Report> RunPrograms(const Job& job) try {
   for (std::uint32_t node = 0; node < setup.nodes; ++node)
     cluster.computers.push_back(std::make_unique<Computer>(cluster, node));
   HistoryRecorder recorder(/*stores_told=*/false);
-  ProgramsPanel panel(job.options.history != nullptr ? &recorder : nullptr, cluster);
+  ProgramsChecker checker(job.options.history != nullptr ? &recorder : nullptr, cluster);
   sim::RunOptions options = job.options;
   if (setup.audit) options.asks_for_time = [&setup] { return setup.audit->AsksForTime(); };
-  sim::Report report = sim::Run<Node>(plan, {&cluster}, {plan->nodes, setup.nodes}, panel, options);
+  Machines machines(cluster);
+  sim::Report report = sim::Run(
+      plan, {&Machines::type(), core::Any::Of(Node::Config{&cluster}), {plan->nodes, setup.nodes}, {}, &machines},
+      checker, options);
   cluster.EndCapture();
   if (!cluster.error.ok()) return cluster.error;
   if (job.options.history != nullptr) *job.options.history = recorder.Take();

@@ -1,6 +1,7 @@
 #include "tools/programs/node.h"
 
-#include "protocols/tracing/trace_context.h"
+#include "protocols/collector/substrate.h"
+#include "sim/engine/nodes.h"
 #include "tools/programs/computer.h"
 
 namespace tools::programs {
@@ -23,28 +24,42 @@ bool ReplayOperation(const sim::WorkloadPlan& plan, const sim::Client& client, R
 
 facts::Promise Node::Config::Promises() const { return cluster->setup.promise; }
 
-bool Node::Config::IsOutOfDate(std::uint32_t node, sim::Physics& physics) const {
-  return cluster->computers[node]->IsOutOfDate(physics);
+const core::NodeType& Machines::type() { return sim::TypeOfNode<Node, Node>(); }
+
+void Machines::Step(core::AnyNode& node, sim::MachineStep& machine, const core::NodeStep& step,
+                    absl::FunctionRef<void()> handler) {
+  Node::Env env = core::EnvOf<Node>(step);
+  ComputerOf(env).Step(core::NodeAs<Node>(node), machine, env, handler);
 }
 
-std::optional<std::uint32_t> Node::Config::MachineOf(core::ClientId client) const {
-  const sim::Plan& plan = cluster->setup.plan;
+bool Machines::IsOutOfDate(std::uint32_t node, sim::Physics& physics) {
+  return cluster_.computers[node]->IsOutOfDate(physics);
+}
+
+bool Machines::IsForKernel(const core::Any& content) const {
+  const auto* timer = content.If<Timer>();
+  return timer != nullptr ? timer->kind == Timer::Kind::kKernel : content.If<Packet>() != nullptr;
+}
+
+std::optional<std::uint32_t> Machines::MachineOf(core::ClientId client) const {
+  const sim::Plan& plan = cluster_.setup.plan;
   const std::uint32_t node = FirstClientOf(plan) + core::Number(client);
   return node < plan.programs->machines.size() ? std::optional(node) : std::nullopt;
 }
 
-void Node::Config::Complete(Request& request, std::uint32_t to, const sim::RequestDraw& draw) const {
+std::uint32_t Machines::Complete(core::Any& drawn, std::uint32_t to, const sim::RequestDraw& draw) {
+  auto& request = drawn.As<Request>();
   request.node = core::NodeId{to};
-  tools::Promises& of_registers = cluster->setup.own_promises;
+  tools::Promises& of_registers = cluster_.setup.own_promises;
   of_registers.NoteFaults(draw);
-  if (!ReplayOperation(cluster->setup.plan.workload, draw.client, request))
+  if (!ReplayOperation(cluster_.setup.plan.workload, draw.client, request))
     request.key = of_registers.KeyOfRegister(request.key, *request.function);
-  cluster->workload.Complete(request, draw);
+  cluster_.workload.Complete(request, draw);
+  return core::Number(request.node);
 }
 
-void Node::Step(sim::MachineStep& step, Env& env, absl::FunctionRef<void()> handler) {
-  ComputerOf(env).Step(*this, step, env, handler);
-}
+std::uint32_t Machines::ServerOf(const core::Any& reply) const { return core::Number(reply.As<Reply>().node); }
+bool Machines::HasFailed(const core::Any& reply) const { return reply.As<Reply>().failed(); }
 
 void Node::Start(Env& env) { ComputerOf(env).Start(); }
 
@@ -59,7 +74,7 @@ void Node::On(core::NodeId from, const Message& message, Env& env) {
 }
 
 void Node::On(Timer timer, Env& env) {
-  if (!IsForKernel(timer)) ComputerOf(env).behaviour().OnTimer(timer);
+  if (timer.kind != Timer::Kind::kKernel) ComputerOf(env).behaviour().OnTimer(timer);
   ComputerOf(env).Run();
 }
 
@@ -87,11 +102,6 @@ std::optional<facts::Invoked> Node::Describe(const Request& request) {
 
 facts::Returned Node::Describe(const Reply& reply) { return {{}, reply.value, {}, {}, {}}; }
 
-void Node::Manifest(const Message& message, absl::FunctionRef<void(const facts::Engine&)> tell) {
-  const auto* call = std::get_if<collector::Call>(&message);
-  if (call == nullptr) return;
-  if (const auto context = tracing::ParseTraceparent(call->traceparent))
-    tell(facts::ContextCarried{collector::ToFact(context->trace), context->parent.value});
-}
+void Node::List(const collector::Call& call, core::Manifest& manifest) { collector::ListContext(call, manifest); }
 
 }  // namespace tools::programs

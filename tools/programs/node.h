@@ -1,4 +1,4 @@
-// Node: the engine's one node type for programs (sim/engine/machine_node.h).
+// Node: the engine's one node type for programs (sim/engine/machines.h).
 //
 // The engine resets a node at each crash, but a machine keeps its disk. So the node only passes its events to a
 // Computer, which lasts for the whole run. Its fields are copies for the trail and the viewer.
@@ -11,7 +11,8 @@
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/env.h"
-#include "sim/engine/machine_node.h"
+#include "protocols/core/erased/node_type.h"
+#include "sim/engine/machines.h"
 #include "sim/engine/workload.h"
 #include "sim/faults/roles.h"
 #include "tools/programs/messages.h"
@@ -21,16 +22,10 @@ namespace tools::programs {
 struct Cluster;
 
 struct Node {
-  static constexpr bool kIsMachine = true;
-
   struct Config {
     Cluster* cluster = nullptr;
 
     [[nodiscard]] facts::Promise Promises() const;
-    bool IsOutOfDate(std::uint32_t node, sim::Physics& physics) const;
-    // The node that runs this client's program; nullopt: the client asks the members itself.
-    [[nodiscard]] std::optional<std::uint32_t> MachineOf(core::ClientId client) const;
-    void Complete(programs::Request& request, std::uint32_t to, const sim::RequestDraw& draw) const;
   };
   using Message = programs::Message;
   using Record = std::variant<core::None>;  // no journal, and so no output commit
@@ -50,9 +45,6 @@ struct Node {
     return role ? sim::kRoleNames[static_cast<std::size_t>(*role)] : "";
   }
 
-  // Surrounds each of the handlers below.
-  void Step(sim::MachineStep& step, Env& env, absl::FunctionRef<void()> handler);
-
   static void Start(Env& env);
   static void On(core::NodeId from, const Packet& packet, Env& env);
   static void On(core::NodeId from, const Message& message, Env& env);
@@ -64,15 +56,31 @@ struct Node {
   static void Replay(core::None /*record*/) {}
 
   // Reports the trace context of an application's call. Packets are opaque.
-  static constexpr bool kHasManifest = true;
-  static void Manifest(const Message& message, absl::FunctionRef<void(const facts::Engine&)> tell);
-
-  static bool IsForKernel(const Message& message) { return std::holds_alternative<Packet>(message); }
-  static bool IsForKernel(Timer timer) { return timer.kind == Timer::Kind::kKernel; }
+  static void List(const collector::Call& call, core::Manifest& manifest);
 
   static Request RandomRequest(const sim::RequestDraw& draw, std::uint64_t unique);
   static std::optional<facts::Invoked> Describe(const Request& request);
   static facts::Returned Describe(const Reply& reply);
+  static bool IsRefusal(const Reply& reply) { return !reply.ok(); }
+};
+
+class Machines final : public sim::Machines {
+ public:
+  explicit Machines(Cluster& cluster) : cluster_(cluster) {}
+
+  static const core::NodeType& type();
+
+  void Step(core::AnyNode& node, sim::MachineStep& machine, const core::NodeStep& step,
+            absl::FunctionRef<void()> handler) override;
+  bool IsOutOfDate(std::uint32_t node, sim::Physics& physics) override;
+  [[nodiscard]] bool IsForKernel(const core::Any& content) const override;
+  [[nodiscard]] std::optional<std::uint32_t> MachineOf(core::ClientId client) const override;
+  std::uint32_t Complete(core::Any& drawn, std::uint32_t to, const sim::RequestDraw& draw) override;
+  [[nodiscard]] std::uint32_t ServerOf(const core::Any& reply) const override;
+  [[nodiscard]] bool HasFailed(const core::Any& reply) const override;
+
+ private:
+  Cluster& cluster_;
 };
 
 }  // namespace tools::programs

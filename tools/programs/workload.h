@@ -10,7 +10,7 @@
 #include "invariants/invariant.h"
 #include "protocols/core/facts/service_facts.h"
 #include "protocols/core/facts/witness_facts.h"
-#include "sim/engine/machine_node.h"
+#include "sim/engine/machines.h"
 #include "sim/engine/workload.h"
 #include "sim/programs/plan.h"
 #include "tools/binding/catalog.h"

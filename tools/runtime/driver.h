@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -34,7 +35,7 @@ inline constexpr ServerProbes kServerProbes{};
 
 // `Api` translates HTTP for this node; json_api.h shows how.
 template <core::Node N, class Api>
-class Driver final : public Service {
+class Driver final : public Service, private core::Host::Sink {
  public:
   static std::unique_ptr<Service> Make() { return std::make_unique<Driver>(); }
 
@@ -58,9 +59,8 @@ class Driver final : public Service {
         .facts = ShapesOf(std::type_identity<Fact>()),
         .fact_names = {names.begin(), names.end()},
         .frames = ShapeOf<Frame>(),
-        .journals = 1,
+        .journals = 1 + kExtraFiles,
         .parameters = core::parameters::WriteParameters(core::parameters::ParameterFieldsOf<Config>(), &config_)};
-    if constexpr (core::HasFiles<N>) description.journals += N::kExtraFiles;
     description.kill_loses_facts = core::ProcessNode<N>;
     return description;
   }
@@ -70,7 +70,7 @@ class Driver final : public Service {
     while (in.ok && !in.rest.empty()) {
       Record record;
       core::ReadWire(in, record);
-      if (in.ok) core::Visit([this](const auto& read) { host_.node.Replay(read); }, record);
+      if (in.ok) host_.node->Replay(core::Any::In<Record>(std::move(record)));
     }
     return in.ok;
   }
@@ -83,49 +83,47 @@ class Driver final : public Service {
     configured_ = config_;
     if constexpr (requires { api_.Start(starts); }) api_.Start(starts);
     PaceCheckpoints();
-    host_.node.Start(env_);
+    host_.node->Start(step_);
     Commit();
   }
 
   bool Receive(std::uint32_t from, std::string_view bytes) override {
     Frame frame;
     if (!core::FromWire(bytes, frame)) return false;
-    if (const Message* message = std::get_if<0>(&frame)) Deliver(core::NodeId{from}, *message);
+    if (Message* message = std::get_if<0>(&frame))
+      Deliver(core::NodeId{from}, core::Any::In<Message>(std::move(*message)));
     if (const Replied* replied = std::get_if<1>(&frame)) clients_.Answer(replied->to, replied->reply);
     return true;
   }
 
   void Handle(const HttpRequest& request, Respond respond) override {
-    std::variant<HttpResponse, Call<N>> translated = api_.Translate(request, std::as_const(host_.node));
+    std::variant<HttpResponse, Call<N>> translated = api_.Translate(request, std::as_const(node_));
     if (HttpResponse* response = std::get_if<0>(&translated)) return respond(std::move(*response));
     if (std::string why = platform_->WhyUnavailable(request); !why.empty()) return respond({503, std::move(why)});
     Call<N>& call = std::get<1>(translated);
     const core::RequestId id = clients_.Begin(call, request, std::move(respond));
     bool is_repeat = false;
-    if constexpr (requires { Api::JoinsEqual(host_.node, id, call.request, env_); })
-      is_repeat = Api::JoinsEqual(host_.node, id, call.request, env_);
-    if (!is_repeat) host_.node.On(id, std::as_const(call.request), env_);
+    if constexpr (requires { Api::JoinsEqual(node_, id, call.request, env_); })
+      is_repeat = Api::JoinsEqual(node_, id, call.request, env_);
+    if (!is_repeat) host_.node->Ask(id, core::Any::Of(std::move(call.request)), step_);
     Commit();
   }
 
   void Synced(std::uint32_t journal, std::uint64_t more_records) override {
     if (journal == 0) return host_.Synced(host_.synced + more_records, *this);
-    if constexpr (core::HasFiles<N>) {
-      core::File<N>& file = host_.files.all[journal - 1];
-      file.Store(more_records, host_.node, [this](const Fact& fact) { Announce(fact); });
-      file.stored.clear();
-      host_.node.OnWritten(journal - 1, more_records, true, env_);
-      Commit();
-    }
+    host_.StoreFile(journal - 1, more_records, *this);
+    host_.ForgetFile(journal - 1);
+    host_.node->OnWritten(journal - 1, more_records, true, step_);
+    Commit();
   }
 
   core::LocalTime Poll() override {
-    for (const Message& message : std::exchange(to_self_, {})) Deliver(context_.self, message);
+    for (const core::Any& message : std::exchange(to_self_, {})) Deliver(context_.self, message);
     const core::LocalTime now = env_.now();
     for (std::size_t left = timers_.size(); left > 0 && !timers_.empty() && timers_.back().deadline <= now; --left) {
-      const Timer timer = timers_.back().timer;
+      const core::AnyTimer timer = std::move(timers_.back().timer);
       timers_.pop_back();
-      host_.node.On(timer, env_);
+      host_.node->Expire(timer.value(), step_);
       Commit();
     }
     if (!to_self_.empty()) return now;
@@ -139,61 +137,13 @@ class Driver final : public Service {
   [[nodiscard]] std::size_t Held() const override { return host_.held(); }
 
   void Drain() override {
-    if constexpr (kDrains) host_.node.Drain(env_);
+    host_.node->Drain(step_);
     Commit();
   }
-  [[nodiscard]] bool Drained() const override {
-    if constexpr (kDrains) return host_.node.Drained();
-    return true;
-  }
+  [[nodiscard]] bool Drained() const override { return host_.node->Drained(context_.self); }
   void Stop() override {
-    if constexpr (kDrains) host_.node.Stop(env_);
+    host_.node->Stop(step_);
     Commit();
-  }
-
-  // --- the Sink of the Host ------------------------------------------------------------
-
-  void Arm(const typename N::Timer& timer, core::Between after) {
-    Cancel(timer);
-    const std::uint64_t extra = env_.Draw(static_cast<std::uint64_t>((after.max - after.min).count()) + 1);
-    const core::LocalTime now = env_.now();
-    const core::LocalTime deadline = now + std::min(after.min + core::Duration(extra), core::LocalTime::max() - now);
-    const auto is_later = [deadline](const Armed& armed) { return armed.deadline > deadline; };
-    timers_.insert(std::partition_point(timers_.begin(), timers_.end(), is_later), {timer, deadline});
-  }
-  void Cancel(const typename N::Timer& timer) {
-    std::erase_if(timers_, [&](const Armed& armed) { return armed.timer == timer; });
-  }
-
-  void Send(core::NodeId to, typename N::Message&& message) {
-    CHECK(core::Number(to) < config_.nodes);
-    if (to == context_.self) return to_self_.push_back(std::move(message));
-    SendFrame(core::Number(to), Frame(std::in_place_index<0>, std::move(message)));
-  }
-  void Reply(core::RequestId to, typename N::Reply&& reply) {
-    const std::uint32_t home = HomeOf(to.client, config_.nodes);
-    if (core::NodeId{home} == context_.self) return clients_.Answer(to, reply);
-    SendFrame(home, Frame(std::in_place_index<1>, Replied{to, std::move(reply)}));
-  }
-
-  void Announce(const typename N::Fact& fact) {
-    if (platform_->LogsFacts()) platform_->LogFact(core::ToWire(fact));
-    if constexpr (requires { api_.Observe(fact); }) api_.Observe(fact);
-    if constexpr (core::AlternativeOf<facts::LeaderElected, Fact>) {
-      if (std::holds_alternative<facts::LeaderElected>(fact)) Log("became leader");
-    }
-  }
-
-  // The file takes over the records. The Host keeps only their count.
-  void WantSync() {
-    for (; !host_.journal.empty(); host_.journal.pop_front(), ++host_.dropped) {
-      const Record& record = host_.journal.front();
-      if (core::kCheckpoints<Record>[record.index()]) platform_->BeginCheckpoint();
-      core::AppendWire(platform_->AddRecord(0), record);
-    }
-  }
-  void WriteFile(std::uint32_t file) requires core::HasFiles<N> {
-    core::AppendWire(platform_->AddRecord(file + 1), *host_.files.all[file].pending.back().record);
   }
 
  private:
@@ -201,33 +151,111 @@ class Driver final : public Service {
   using Message = typename N::Message;
   using Record = typename N::Record;
   using Fact = typename N::Fact;
-  using Timer = typename N::Timer;
-  using Replied = typename core::Effects<N>::Replied;
+  struct Replied {
+    core::RequestId to;
+    typename N::Reply reply;
+  };
   using Frame = std::variant<Message, Replied>;  // a node may answer a client that waits at another
   struct Armed {
-    Timer timer;
+    core::AnyTimer timer;
     core::LocalTime deadline;
   };
-  static constexpr bool kDrains = requires(N node, core::Env<N>& env) {
-    node.Drain(env);
-    node.Drained();
-    node.Stop(env);
-  };
+  static constexpr std::uint32_t kExtraFiles = [] {
+    if constexpr (core::ProcessNode<N>) return std::uint32_t{N::kExtraFiles};
+    return 0U;
+  }();
 
-  void Deliver(core::NodeId from, const Message& message) {
-    core::Visit([&](const auto& content) { host_.node.On(from, content, env_); }, message);
+  // The wire form of the variant `List` with this value.
+  template <class List>
+  static void AppendWire(std::string& out, const core::Any& value) {
+    core::AppendVarint(out, value.place());
+    core::VisitAs<List>(value, [&out](const auto& held) { core::AppendWire(out, held); });
+  }
+
+  // --- the Sink of the Host ------------------------------------------------------------
+
+  void ChangeTimers(std::span<const core::Effects::TimerChange> changes) override {
+    for (const core::Effects::TimerChange& change : changes) {
+      std::erase_if(timers_, [&](const Armed& armed) { return armed.timer == change.timer; });
+      if (change.after) Arm(change.timer, *change.after);
+    }
+  }
+  void Arm(const core::AnyTimer& timer, core::Between after) {
+    const std::uint64_t extra = env_.Draw(static_cast<std::uint64_t>((after.max - after.min).count()) + 1);
+    const core::LocalTime now = env_.now();
+    const core::LocalTime deadline = now + std::min(after.min + core::Duration(extra), core::LocalTime::max() - now);
+    const auto is_later = [deadline](const Armed& armed) { return armed.deadline > deadline; };
+    timers_.insert(std::partition_point(timers_.begin(), timers_.end(), is_later), {timer, deadline});
+  }
+
+  void Send(std::span<core::Effects::Sent> messages) override {
+    for (core::Effects::Sent& sent : messages) {
+      CHECK(core::Number(sent.to) < config_.nodes);
+      if (sent.to == context_.self) {
+        to_self_.push_back(std::move(sent.message));
+      } else if (platform_->CanSend(core::Number(sent.to))) {
+        std::string frame;
+        core::AppendVarint(frame, core::kPlaceIn<Message, Frame>);
+        AppendWire<Message>(frame, sent.message);
+        platform_->Send(core::Number(sent.to), frame);
+      }
+    }
+  }
+  void Reply(std::span<core::Effects::Replied> replies) override {
+    for (core::Effects::Replied& replied : replies) {
+      auto& reply = replied.reply.As<typename N::Reply>();
+      const std::uint32_t home = HomeOf(replied.to.client, config_.nodes);
+      if (core::NodeId{home} == context_.self) {
+        clients_.Answer(replied.to, reply);
+      } else if (platform_->CanSend(home)) {
+        std::string frame;
+        core::AppendVarint(frame, core::kPlaceIn<Replied, Frame>);
+        core::AppendWire(frame, Replied{replied.to, std::move(reply)});
+        platform_->Send(home, frame);
+      }
+    }
+  }
+
+  void Announce(std::span<const core::Any> facts) override {
+    for (const core::Any& fact : facts) {
+      if (platform_->LogsFacts()) {
+        std::string bytes;
+        AppendWire<Fact>(bytes, fact);
+        platform_->LogFact(bytes);
+      }
+      if constexpr (requires { api_.Observe(fact); }) api_.Observe(fact);
+      if (fact.If<facts::LeaderElected>() != nullptr) Log("became leader");
+    }
+  }
+
+  // The file takes over the records. The Host keeps only their count.
+  void WantSync() override {
+    for (const core::Any& record : host_.journal) {
+      if (record.type().is_checkpoint) platform_->BeginCheckpoint();
+      AppendWire<Record>(platform_->AddRecord(0), record);
+    }
+    host_.DropBefore(host_.written());
+  }
+  void WriteFile(std::uint32_t file, const core::Any& record) override {
+    AppendWire<Record>(platform_->AddRecord(file + 1), record);
+  }
+
+  void Deliver(core::NodeId from, const core::Any& message) {
+    host_.node->Deliver(from, message, step_);
     Commit();
   }
 
   [[gnu::noinline]] void Commit() {
     if constexpr (core::ProcessNode<N>) {
-      if (const auto& fact = effects_.process.last_fact) {
-        Announce(*fact);
-        Log(core::Text(*fact));  // such as the reason for a library's crash
+      if (effects_.last_fact) {
+        Announce({&effects_.last_fact, 1});
+        // Such as the reason for a library's crash.
+        core::VisitAs<Fact>(effects_.last_fact, [](const auto& fact) { Log(core::Text(fact)); });
       }
-      if (effects_.process.exits) platform_->Kill({});
+      if (effects_.exits) platform_->Kill({});
     }
     host_.Commit(effects_, *this, core::Mutation{}, /*wait=*/true);
+    if constexpr (core::ProcessNode<N>) effects_.Clear();
   }
 
   void PaceCheckpoints() {
@@ -237,19 +265,17 @@ class Driver final : public Service {
     }
   }
 
-  void SendFrame(std::uint32_t to, const Frame& frame) {
-    if (platform_->CanSend(to)) platform_->Send(to, core::ToWire(frame));
-  }
-
   Platform* platform_ = nullptr;
   Config config_, configured_;  // they differ while checkpoints are put off
   core::Seeded chooser_;
   core::NodeContext context_;
-  core::Host<N> host_{};
-  core::Effects<N> effects_;
-  core::Env<N> env_{context_, config_, effects_};
+  core::Host host_{std::make_unique<core::HeldNode<N>>(), kExtraFiles};
+  N& node_ = core::NodeAs<N>(*host_.node);
+  core::Effects effects_;
+  const core::NodeStep step_{context_, &config_, effects_};
+  core::Env<N> env_ = core::EnvOf<N>(step_);
   std::vector<Armed> timers_;  // the next one last
-  core::List<Message> to_self_;
+  std::vector<core::Any> to_self_;
   ClientSlots<N> clients_;
   Api api_;
 };

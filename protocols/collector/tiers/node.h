@@ -43,7 +43,8 @@ inline constexpr std::uint32_t kConnections = 1024;
 struct Node {
   using Config = Topology;
   using Env = core::Env<Node>;
-  using Message = std::variant<Export, ExportAnswer, ExportRefused, TierMessage, DecisionsLogged>;
+  // A collector's list begins with these (collector.h), although only applications get a Call.
+  using Message = std::variant<Export, ExportAnswer, Call, ExportRefused, TierMessage, DecisionsLogged>;
   using Record = std::variant<TierRecord, QueuesEmptied>;
   using Fact = facts::OfTiers;
   using Request = core::None;

@@ -55,7 +55,6 @@ struct SpanAcknowledged {
   core::Fingerprint content;
 };
 struct SpanStored {
-  static constexpr bool kFrequent = true;  // a restarted node stores every span again
   core::Fingerprint content;
   TraceId trace;
   std::uint64_t span;

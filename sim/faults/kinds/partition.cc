@@ -26,7 +26,7 @@ namespace {
 enum Parameters { kShape, kDirection, kOutsiders, kInFlight, kWith, kOwnClients };
 enum InFlight { kDeliver, kKill, kHold };
 
-using Nodes = core::List<std::uint32_t>;
+using NodeList = core::List<std::uint32_t>;
 
 // The number of endpoints that this partition may affect.
 std::uint32_t Concerned(const FaultScope& scope) {
@@ -38,8 +38,8 @@ std::uint32_t Concerned(const FaultScope& scope) {
 }
 
 // The members, starting with the first victim, or with a random member if no member is a victim.
-Nodes MembersInOrder(FaultScope& scope) {
-  Nodes nodes(scope.physics.members);
+NodeList MembersInOrder(FaultScope& scope) {
+  NodeList nodes(scope.physics.members);
   for (std::uint32_t node = 0; node < nodes.size(); ++node) nodes[node] = node;
   const auto first = std::find_if(scope.victims().begin(), scope.victims().end(),
                                   [&](core::NodeId victim) { return core::Number(victim) < nodes.size(); });
@@ -48,7 +48,7 @@ Nodes MembersInOrder(FaultScope& scope) {
   return nodes;
 }
 
-void NameVictims(FaultScope& scope, const Nodes& nodes) {
+void NameVictims(FaultScope& scope, const NodeList& nodes) {
   auto& victims = scope.active.window.nodes;
   victims.clear();
   for (const std::uint32_t node : nodes) victims.push_back(core::NodeId{node});
@@ -56,14 +56,14 @@ void NameVictims(FaultScope& scope, const Nodes& nodes) {
 
 using Flags = std::vector<std::uint8_t>;  // by endpoint
 
-Flags FlagsOf(const FaultScope& scope, const Nodes& nodes) {
+Flags FlagsOf(const FaultScope& scope, const NodeList& nodes) {
   Flags flags(scope.physics.network.endpoints());
   for (const std::uint32_t node : nodes) flags[node] = 1;
   return flags;
 }
 
 // With `own_clients`, adds the applications and clients of each region whose members are all in `nodes`.
-Nodes WithOwnClients(const FaultScope& scope, Nodes nodes) {
+NodeList WithOwnClients(const FaultScope& scope, NodeList nodes) {
   if (!scope.Flag(kOwnClients)) return nodes;
   const Network& network = scope.physics.network;
   const Flags inside = FlagsOf(scope, nodes);
@@ -83,11 +83,11 @@ bool AreLinked(const Network& network, std::uint32_t a, std::uint32_t b) {
 }
 
 // The links between a side and all others but the bridge. in: the side receives nothing; out: its packets are lost.
-core::List<Edge> EdgesBetween(const FaultScope& scope, const Nodes& members, const Nodes& bridge) {
+core::List<Edge> EdgesBetween(const FaultScope& scope, const NodeList& members, const NodeList& bridge) {
   const auto direction = static_cast<Side>(scope.Word(kDirection));
-  const Nodes side = WithOwnClients(scope, members);
+  const NodeList side = WithOwnClients(scope, members);
   const Flags is_inside = FlagsOf(scope, side), is_bridge = FlagsOf(scope, bridge);
-  Nodes named;
+  NodeList named;
   for (const core::NodeId other : scope.active.others) named.push_back(core::Number(other));
   const Flags is_other = FlagsOf(scope, WithOwnClients(scope, named));
   core::List<Edge> edges;
@@ -115,8 +115,8 @@ core::List<Edge> OnlyWithOthers(const FaultScope& scope, core::List<Edge> edges)
 core::List<Edge> CutSides(FaultScope& scope, PartitionShape shape, const Draws& draw) {
   const Division division = Divide(shape, MembersInOrder(scope), draw);
   // The first victim stays first, because a replay begins with it.
-  Nodes named = shape == PartitionShape::kBridge ? division.bridge : division.side;
-  const Nodes& rest = shape == PartitionShape::kBridge ? division.side : division.bridge;
+  NodeList named = shape == PartitionShape::kBridge ? division.bridge : division.side;
+  const NodeList& rest = shape == PartitionShape::kBridge ? division.side : division.bridge;
   named.insert(named.end(), rest.begin(), rest.end());
   NameVictims(scope, named);
   return EdgesBetween(scope, division.side, division.bridge);
@@ -124,7 +124,7 @@ core::List<Edge> CutSides(FaultScope& scope, PartitionShape shape, const Draws& 
 
 // out: each node reaches a majority, instead of receiving from one.
 core::List<Edge> CutMajoritiesRing(FaultScope& scope, const Draws& draw) {
-  Nodes ring = MembersInOrder(scope);
+  NodeList ring = MembersInOrder(scope);
   ShuffleRest(ring, draw);
   NameVictims(scope, ring);
   core::List<Edge> edges = CutRing(ring);
@@ -135,7 +135,7 @@ core::List<Edge> CutMajoritiesRing(FaultScope& scope, const Draws& draw) {
 
 // in: a spur receives only from the node that it is attached to; out: it reaches only that node.
 core::List<Edge> CutSpursOff(FaultScope& scope, const Draws& draw) {
-  Nodes nodes = MembersInOrder(scope);
+  NodeList nodes = MembersInOrder(scope);
   ShuffleRest(nodes, draw);
   NameVictims(scope, nodes);
   core::List<Edge> edges = CutSpurs(nodes);
@@ -171,7 +171,7 @@ core::List<Edge> ChooseEdges(FaultScope& scope) {
   const auto shape = static_cast<PartitionShape>(scope.Word(kShape));
   switch (shape) {
     case PartitionShape::kVictims: {
-      Nodes side;
+      NodeList side;
       for (const core::NodeId victim : scope.victims()) side.push_back(core::Number(victim));
       return EdgesBetween(scope, side, {});
     }

@@ -14,12 +14,11 @@
 #include "protocols/clocks/ntp.h"
 #include "protocols/core/chooser.h"
 #include "protocols/core/facts/clock_facts.h"
+#include "tests/harness/world.h"
 #include "tools/conformance/rough_link.h"
 #include "tools/conformance/run.h"
-#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(ntp::Node);
-extern template struct harness::Stage<ntp::Node>;
 
 namespace ntp_storm_test {
 namespace {
@@ -157,9 +156,9 @@ sim::Plan Calm(Duration length) {
 
 Watch Observe(const sim::Plan& plan, const ntp::Config& config, std::uint64_t seed) {
   Watch watch;
-  sim::World<ntp::Node> world(std::make_shared<sim::Plan>(plan), config, {config.nodes, config.nodes}, seed);
-  harness::Start(world, watch);
-  while (harness::Step(world, watch)) {
+  harness::World<ntp::Node> world(std::make_shared<sim::Plan>(plan), config, {config.nodes, config.nodes}, seed);
+  world.Start(watch);
+  while (world.Step(watch)) {
   }
   return watch;
 }

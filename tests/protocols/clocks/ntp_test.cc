@@ -14,6 +14,7 @@
 
 #include "protocols/core/chooser.h"
 #include "protocols/core/facts/clock_facts.h"
+#include "tests/harness/typed.h"
 
 namespace ntp::ntp_test {
 namespace {
@@ -42,7 +43,7 @@ struct Bench {
   Config config;
   NodeId self;
   Node node;
-  core::Effects<Node> effects;
+  harness::Outputs<Node> effects;
 
   explicit Bench(NodeId self = kSelf) : self(self) {
     config.servers = 3;
@@ -53,8 +54,7 @@ struct Bench {
   void Step(F&& step) {
     effects = {};
     const core::NodeContext node_context{self, &clocks, &chooser, &draws};
-    core::Env<Node> env(node_context, config, effects);
-    step(env);
+    effects.Collect(node_context, config, step);
   }
   void Start() {
     node = {};

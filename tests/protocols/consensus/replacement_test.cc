@@ -14,7 +14,7 @@ template <class N>
 struct Replaced final : core::Clocks {
   N node;
   typename N::Config config;
-  core::Effects<N> effects;
+  core::Effects effects;
   core::NodeContext context{{}, this};
   core::Env<N> env{context, config, effects};
   core::LocalTime now{};
@@ -32,7 +32,7 @@ struct Replaced final : core::Clocks {
 bool Grants(std::uint64_t term, std::uint64_t last_index, std::uint64_t last_term) {
   Replaced<raft::Node> n0;
   n0.node.On(core::NodeId{1}, raft::RequestVote{{term}, {last_index}, {last_term}}, n0.env);
-  return std::get<raft::Vote>(n0.effects.sent.back().message).granted;
+  return n0.effects.sent.back().message.As<raft::Vote>().granted;
 }
 
 TEST(Replacement, RaftVotesOnlyBeyondTheFenceAndForTheLostEntries) {
@@ -51,7 +51,7 @@ TEST(Replacement, RaftDoesNotCampaignWithoutTheLostEntries) {
 bool Promises(std::uint64_t round, std::uint64_t first) {
   Replaced<multi_paxos::Node> n0;
   n0.node.On(core::NodeId{1}, multi_paxos::Prepare{{round, core::NodeId{1}}, {first}, {}}, n0.env);
-  return !n0.effects.sent.empty() && std::holds_alternative<multi_paxos::Node::Promise>(n0.effects.sent.back().message);
+  return !n0.effects.sent.empty() && n0.effects.sent.back().message.If<multi_paxos::Node::Promise>() != nullptr;
 }
 
 TEST(Replacement, PaxosPromisesOnlyBeyondTheFenceAndTheLostSlots) {

@@ -18,7 +18,7 @@ std::size_t FactsOfAnAccess() {
   using Node = coordination::WithService<Recipe>;
   const core::NodeContext context;
   const fenced_lock::Config config;
-  core::Effects<Node> effects;
+  core::Effects effects;
   core::Env<Node> env(context, config, effects);
   Recipe().On(core::NodeId{1}, coordination::Access{{}, {}, 1, 1}, env);
   return effects.announced.size();

@@ -15,16 +15,14 @@
 #include "protocols/dissemination/causal_broadcast.h"
 #include "protocols/dissemination/gossip.h"
 #include "protocols/dissemination/virtual_synchrony.h"
-#include "sim/engine/world.h"
-#include "tools/conformance/witness.h"
+#include "tests/harness/world.h"
 
-// The conformance_*_test.cc files instantiate these.
-extern template struct harness::Stage<gossip::Node>;
-extern template struct harness::Stage<gossip::NodeOf<convergence::MultiValue>>;
-extern template struct harness::Stage<causal_broadcast::Node>;
-extern template struct harness::Stage<causal_broadcast::NodeOf<convergence::MultiValue>>;
-extern template struct harness::Stage<async_replication::Node>;
-extern template struct harness::Stage<virtual_synchrony::Node>;
+RUN_OF_PROGRAM(gossip::Node);
+RUN_OF_PROGRAM(gossip::NodeOf<convergence::MultiValue>);
+RUN_OF_PROGRAM(causal_broadcast::Node);
+RUN_OF_PROGRAM(causal_broadcast::NodeOf<convergence::MultiValue>);
+RUN_OF_PROGRAM(async_replication::Node);
+RUN_OF_PROGRAM(virtual_synchrony::Node);
 
 namespace storm_test {
 namespace {
@@ -65,10 +63,10 @@ sim::Plan Storm() {
 }
 
 template <class Node>
-void ExpectNothingLeftOver(const sim::World<Node>&) {}
+void ExpectNothingLeftOver(const harness::World<Node>&) {}
 // All nodes are in one view, and no node has pending updates or keeps updates for others.
 template <>
-void ExpectNothingLeftOver(const sim::World<virtual_synchrony::Node>& world) {
+void ExpectNothingLeftOver(const harness::World<virtual_synchrony::Node>& world) {
   const auto& first = world.hosts().front().node.view();
   for (const auto& host : world.hosts()) {
     const virtual_synchrony::Node& node = host.node;
@@ -89,10 +87,10 @@ void ExpectConvergence(const typename Node::Config& config) {
     SCOPED_TRACE(seed);
     auto plan = std::make_shared<sim::Plan>(Storm());
     plan->electorate = config.Electorate();
-    sim::World<Node> world(plan, config, {5, 5}, seed);
+    harness::World<Node> world(plan, config, {5, 5}, seed);
     Ledger<Node> ledger;
-    harness::Start(world, ledger);
-    while (harness::Step(world, ledger)) {
+    world.Start(ledger);
+    while (world.Step(ledger)) {
     }
     EXPECT_GT(ledger.acknowledged.size(), 50u);
     EXPECT_EQ(ledger.twice, 0);
@@ -133,7 +131,7 @@ TEST(Gossip, ConvergesWhenWritesNeedThreeAcks) {
 
 // The number of tombstones that remain, over all nodes.
 template <class Node>
-std::size_t RemovalsIn(const sim::World<Node>& world) {
+std::size_t RemovalsIn(const harness::World<Node>& world) {
   std::size_t removals = 0;
   for (const auto& host : world.hosts()) {
     for (const auto& [dot, update] : host.node.replica().store().standing) {
@@ -154,10 +152,10 @@ void ExpectTheSameSiblings() {
   std::size_t most = 0, in_the_end = 0, conflicts = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     SCOPED_TRACE(seed);
-    sim::World<Node> world(plan, config, {5, 5}, seed);
+    harness::World<Node> world(plan, config, {5, 5}, seed);
     Ledger<Node> ledger;
-    harness::Start(world, ledger);
-    while (harness::Step(world, ledger)) {
+    world.Start(ledger);
+    while (world.Step(ledger)) {
       most = std::max(most, RemovalsIn(world));
       for (const auto& [key, values] : world.hosts().front().node.replica().machine.values) {
         conflicts += values.size() > 1;

@@ -14,12 +14,11 @@
 
 #include "protocols/core/facts/member_facts.h"
 #include "protocols/dissemination/swim.h"
+#include "tests/harness/world.h"
 #include "tools/conformance/rough_link.h"
 #include "tools/conformance/run.h"
-#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(swim::Node);
-extern template struct harness::Stage<swim::Node>;
 
 namespace swim_storm_test {
 namespace {
@@ -161,9 +160,10 @@ sim::Plan Calm(const swim::Config& config, core::Duration length) {
 
 Watch Observe(const sim::Plan& plan, const swim::Config& config, std::uint64_t seed, core::Mutation mutation = {}) {
   Watch watch;
-  sim::World<swim::Node> world(std::make_shared<sim::Plan>(plan), config, {config.nodes, config.nodes}, seed, mutation);
-  harness::Start(world, watch);
-  while (harness::Step(world, watch)) {
+  harness::World<swim::Node> world(std::make_shared<sim::Plan>(plan), config, {config.nodes, config.nodes}, seed,
+                                   mutation);
+  world.Start(watch);
+  while (world.Step(watch)) {
   }
   return watch;
 }

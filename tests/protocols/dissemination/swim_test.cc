@@ -18,6 +18,7 @@
 #include "protocols/core/facts/member_facts.h"
 #include "protocols/core/text.h"
 #include "tests/harness/merge_laws.h"
+#include "tests/harness/typed.h"
 
 namespace swim::swim_test {
 namespace {
@@ -159,7 +160,7 @@ TEST(SwimRumours, LeastSentRumourGoesFirstUpToTheTransmissionLimit) {
 struct Bench final : core::Clocks {
   Config config;
   Node node;
-  core::Effects<Node> effects;  // of the last step
+  harness::Outputs<Node> effects;  // of the last step
   std::vector<Node::Record> journal;
   std::vector<std::pair<Node::Timer, core::Between>> armed;
   core::LocalTime now{};
@@ -177,10 +178,9 @@ struct Bench final : core::Clocks {
 
   template <class F>
   void Step(F&& step) {
-    effects.Clear();
+    effects = {};
     const core::NodeContext node_context{kSelf, this, &chooser, &draws};
-    core::Env<Node> env(node_context, config, effects);
-    step(env);
+    effects.Collect(node_context, config, step);
     for (const auto& record : effects.written) journal.push_back(record);
     for (const auto& change : effects.timers) {
       std::erase_if(armed, [&](const auto& timer) { return timer.first == change.timer; });

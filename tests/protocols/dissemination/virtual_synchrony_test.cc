@@ -18,6 +18,7 @@
 #include "invariants/invariant.h"
 #include "protocols/core/chooser.h"
 #include "protocols/core/text.h"
+#include "tests/harness/typed.h"
 
 namespace virtual_synchrony::virtual_synchrony_test {
 namespace {
@@ -66,7 +67,7 @@ struct Group final : core::Clocks {
   std::set<std::pair<NodeId, NodeId>> broken;  // directed links: (from, to)
   std::function<bool(const Envelope&)> lost = [](const Envelope&) { return false; };
   std::map<core::RequestId, std::vector<Node::Reply>> replies;
-  invariants::Panel<Node> panel;
+  harness::Panel<Node> panel;
   core::Seeded chooser{1};
   std::uint64_t draws = 0;
 
@@ -87,10 +88,9 @@ struct Group final : core::Clocks {
 
   template <class F>
   void Step(NodeId node, F&& step) {
-    core::Effects<Node> effects;
+    harness::Outputs<Node> effects;
     const core::NodeContext node_context{node, this, &chooser, &draws};
-    core::Env<Node> env(node_context, config, effects);
-    step(At(node).node, env);
+    effects.Collect(node_context, config, [&](Node::Env& env) { step(At(node).node, env); });
     for (const auto& record : effects.written) At(node).journal.push_back(record);
     for (const auto& fact : effects.announced) panel.OnFact(node, fact);
     for (auto& sent : effects.sent) flight.push_back({node, sent.to, std::move(sent.message)});

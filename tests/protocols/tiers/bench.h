@@ -79,8 +79,8 @@ class Bench final : private core::Clocks, private core::Devices {
     timer_.reset();
     effects_.timers.clear();
     effects_.sent.clear();
-    for (const Node::Record& record : effects_.written) {
-      core::Visit([this](const auto& each) { node_.Replay(each); }, record);
+    for (const core::Any& record : effects_.written) {
+      core::VisitAs<Node::Record>(record, [this](const auto& each) { node_.Replay(each); });
     }
     node_.Start(env_);
   }
@@ -98,11 +98,11 @@ class Bench final : private core::Clocks, private core::Devices {
   template <class M>
   std::vector<Addressed<M>> Take() {
     std::vector<Addressed<M>> taken;
-    core::EraseIf(effects_.sent, [&](const auto& sent) {
+    core::EraseIf(effects_.sent, [&](const core::Effects::Sent& sent) {
       const M* message = nullptr;
       if constexpr (core::AlternativeOf<M, Node::Message>) {
-        message = std::get_if<M>(&sent.message);
-      } else if (const auto* boxed = std::get_if<TierMessage>(&sent.message)) {
+        message = sent.message.If<M>();
+      } else if (const auto* boxed = sent.message.If<TierMessage>()) {
         message = std::get_if<M>(&boxed->content.get()->value);
       }
       if (message != nullptr) taken.push_back({sent.to, *message});
@@ -124,8 +124,8 @@ class Bench final : private core::Clocks, private core::Devices {
   template <class F>
   std::vector<F> Announced() const {
     std::vector<F> all;
-    for (const Node::Fact& fact : effects_.announced) {
-      if (const F* f = std::get_if<F>(&fact)) all.push_back(*f);
+    for (const core::Any& fact : effects_.announced) {
+      if (const F* f = fact.If<F>()) all.push_back(*f);
     }
     return all;
   }
@@ -161,7 +161,7 @@ class Bench final : private core::Clocks, private core::Devices {
   std::optional<core::LocalTime> timer_;
   core::Seeded chooser_{1};
   std::uint64_t draws_ = 0;
-  core::Effects<Node> effects_;
+  core::Effects effects_;
   core::NodeContext node_context_{kSelf, this, &chooser_, &draws_, nullptr, this};
   Node::Env env_{node_context_, topology_, effects_};
 };

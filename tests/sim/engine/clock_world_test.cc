@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "gtest/gtest.h"
-#include "sim/engine/world.h"
+#include "tests/harness/world.h"
 
 namespace sim::clock_world_test {
 namespace {
@@ -55,12 +55,12 @@ struct Alarm {
 };
 static_assert(core::Node<Alarm>);
 
-struct Listener : NoObserver {
+struct Listener : harness::Witness<Alarm> {
   struct Ring {
     std::uint32_t node = 0;
     Alarm::Rang rang;
   };
-  void OnFact(core::NodeId node, const Alarm::Fact& fact) {
+  void OnFact(core::NodeId node, const Alarm::Fact& fact) override {
     rings.push_back({core::Number(node), std::get<Alarm::Rang>(fact)});
   }
   std::vector<Ring> rings;
@@ -73,8 +73,8 @@ Plan FiveNodes(Duration storm) {
   plan.workload.timeout = 1s;
   return plan;
 }
-World<Alarm> MakeWorld(const Plan& plan) {
-  return World<Alarm>(std::make_shared<Plan>(plan), Alarm::Config{}, Shape{plan.nodes, plan.nodes}, 1);
+harness::World<Alarm> MakeWorld(const Plan& plan) {
+  return harness::World<Alarm>(std::make_shared<Plan>(plan), Alarm::Config{}, Shape{plan.nodes, plan.nodes}, 1);
 }
 FaultPlan At(const std::string& kind, Duration at, Duration lasts, std::vector<std::string> targets,
              std::vector<core::Parameter> params = {}) {
@@ -90,7 +90,7 @@ constexpr std::int64_t kRounding = 2;
 TEST(TimerSlack, TimersFireOnTimeWithoutSlack) {
   Plan plan = FiveNodes(10s);
   plan.clock.max_drift_ppb = 100'000'000;
-  World<Alarm> world = MakeWorld(plan);
+  harness::World<Alarm> world = MakeWorld(plan);
   Listener listener;
   world.Start(listener);
   while (world.Step(listener)) {
@@ -114,7 +114,7 @@ TEST(TimerSlack, FollowsItsDistributionAndIsNeverNegative) {
   slack.max = 1ms;
   slack.slow_share = {100'000'000};
   slack.slow = {10ms, 100ms};
-  World<Alarm> world = MakeWorld(plan);
+  harness::World<Alarm> world = MakeWorld(plan);
   Listener listener;
   world.Start(listener);
   while (world.Step(listener)) {
@@ -146,7 +146,7 @@ TEST(VmPause, ATimerKeepsItsRemainingTimeOnlyIfTheClockIsFrozen) {
   for (const char* mono : {"frozen", "running"}) {
     Plan plan = FiveNodes(3s);
     plan.faults = {At("vm_pause", 1010ms, 1s, {"n0"}, {{"mono", mono}})};
-    World<Alarm> world = MakeWorld(plan);
+    harness::World<Alarm> world = MakeWorld(plan);
     Listener listener;
     world.Start(listener);
     Duration last{}, longest{};
@@ -169,7 +169,7 @@ TEST(WallBounds, ContainTrueTimeExceptDuringAViolationWindow) {
   plan.clock.uncertainty = 7ms;
   plan.faults = {At("clock_discipline", 0s, 10s, {"all"}), At("clock_strobe", 1s, 3s, {"all"}),
                  At("clock_bound_violated", 5s, 1s, {"n2"})};
-  World<Alarm> world = MakeWorld(plan);
+  harness::World<Alarm> world = MakeWorld(plan);
   Listener listener;
   world.Start(listener);
   std::uint64_t right = 0, wrong = 0;

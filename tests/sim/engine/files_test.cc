@@ -11,7 +11,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "protocols/core/failed_check.h"
-#include "sim/engine/world.h"
+#include "tests/harness/world.h"
 
 namespace sim::files_test {
 namespace {
@@ -65,13 +65,13 @@ struct Node {
 };
 
 // Records lines such as "15 stored a": the time in milliseconds, and the event.
-struct Listener : NoObserver {
+struct Listener : harness::Witness<Node> {
   std::vector<std::string> told;
   core::TrueTime now{};
 
-  void OnTime(core::TrueTime time) { now = time; }
-  void OnFact(core::NodeId, const Node::Fact& fact) { Keep(std::get<Word>(fact).text); }
-  void OnEngineFact(core::NodeId, const facts::Engine& fact) {
+  void OnTime(core::TrueTime time) override { now = time; }
+  void OnFact(core::NodeId, const Node::Fact& fact) override { Keep(std::get<Word>(fact).text); }
+  void OnEngineFact(core::NodeId, const facts::Engine& fact) override {
     if (std::holds_alternative<facts::Crashed>(fact)) Keep("crashed");
   }
   void Keep(const std::string& text) { told.push_back(core::Texts(now.time_since_epoch() / 1ms, " ", text)); }
@@ -91,7 +91,7 @@ std::vector<std::string> Play(std::function<void(Env&)> act, std::vector<FaultPl
   plan->disk.sync_latency = sync;
   plan->faults = std::move(faults);
   plan->storm = 1s;
-  World<Node> world(plan, Script{2, std::move(act)}, {2, 2}, seed);
+  harness::World<Node> world(plan, Script{2, std::move(act)}, {2, 2}, seed);
   Listener listener;
   world.Start(listener);
   while (world.Step(listener)) continue;

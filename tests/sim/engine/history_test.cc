@@ -10,12 +10,11 @@
 #include "gtest/gtest.h"
 #include "invariants/invariant.h"
 #include "protocols/consensus/raft.h"
-#include "sim/engine/world.h"
+#include "tests/harness/typed.h"
+#include "tests/harness/world.h"
 #include "tools/conformance/run.h"
-#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(raft::Node);
-extern template struct harness::Stage<raft::Node>;
 
 namespace sim::history_test {
 namespace {
@@ -75,7 +74,7 @@ struct Histories : harness::Witness<N> {
 
 struct Played {
   Histories<Node> histories;
-  World<Node> world;
+  harness::World<Node> world;
 };
 
 // The log is never compacted, so that the test can execute it.
@@ -86,9 +85,9 @@ raft::Config Whole() {
 }
 
 Played Play(const Plan& plan, std::uint64_t seed, raft::Config config = Whole()) {
-  Played played{{}, World<Node>(std::make_shared<Plan>(plan), config, Shape{5, 5}, seed)};
-  harness::Start(played.world, played.histories);
-  while (harness::Step(played.world, played.histories)) {
+  Played played{{}, harness::World<Node>(std::make_shared<Plan>(plan), config, Shape{5, 5}, seed)};
+  played.world.Start(played.histories);
+  while (played.world.Step(played.histories)) {
   }
   return played;
 }
@@ -116,7 +115,7 @@ struct Executed {
   std::uint64_t repeated = 0;
 };
 
-Executed Execute(const World<Node>& world) {
+Executed Execute(const harness::World<Node>& world) {
   const Node* furthest = &world.hosts()[0].node;
   for (const auto& host : world.hosts()) {
     if (host.node.replica.applied > furthest->replica.applied) furthest = &host.node;
@@ -205,7 +204,7 @@ Plan StormForReaders() {
 // For each key, its values by the index of the entry that wrote them.
 using States = std::map<std::uint64_t, std::map<std::uint64_t, std::uint64_t>>;
 
-States StatesOf(const Executed& executed, const World<Node>& world) {
+States StatesOf(const Executed& executed, const harness::World<Node>& world) {
   States states;
   for (const auto& host : world.hosts()) {
     for (const auto& [request, index] : executed.effect) {
@@ -330,7 +329,7 @@ static_assert(facts::DescribesRequests<Node> && !facts::DescribesRequests<Mute>)
 
 template <class N>
 bool Judges(const std::string& name) {
-  invariants::Panel<N> panel;
+  harness::Panel<N> panel;
   for (const auto& seat : panel.seats()) {
     if (seat.name == name) return true;
   }
@@ -341,10 +340,10 @@ TEST(History, ExistsOnlyIfTheProtocolDescribesItsRequests) {
   EXPECT_TRUE(Judges<Node>("test-has-history"));
   EXPECT_FALSE(Judges<Mute>("test-has-history"));
   EXPECT_TRUE(Judges<Mute>("progress"));
-  World<Mute> world(std::make_shared<Plan>(Storm()), {}, Shape{5, 5}, 1);
+  harness::World<Mute> world(std::make_shared<Plan>(Storm()), {}, Shape{5, 5}, 1);
   Histories<Mute> histories;
-  harness::Start(world, histories);
-  while (harness::Step(world, histories)) {
+  world.Start(histories);
+  while (world.Step(histories)) {
   }
   EXPECT_GT(world.requests().answered, 100u);
   EXPECT_TRUE(histories.invoked.empty());

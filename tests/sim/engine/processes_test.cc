@@ -15,8 +15,8 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "rapidcheck/gtest.h"
-#include "sim/engine/world.h"
 #include "sim/run.h"
+#include "tests/harness/world.h"
 #include "tests/sim/faults/fault_bench.h"
 #include "tools/conformance/run.h"
 
@@ -138,34 +138,31 @@ FaultPlan Every(const std::string& kind, core::Between every, core::Between last
 }
 
 // Records each node's events with their times.
-struct Diary {
+struct Diary : harness::Witness<Clerk> {
   struct Line {
     Duration at;
     std::uint32_t node;
     std::uint64_t number;
     bool operator==(const Line&) const = default;
   };
-  static constexpr bool kWantsManifests = false;
-  const World<Clerk>* world = nullptr;
+  const harness::World<Clerk>* world = nullptr;
   std::vector<Line> handled, ticked, crashed, restarted;
 
-  void OnFact(core::NodeId node, const Clerk::Fact& fact) {
+  void OnFact(core::NodeId node, const Clerk::Fact& fact) override {
     if (const auto* f = std::get_if<Handled>(&fact)) Note(handled, node, f->number);
     if (const auto* f = std::get_if<Ticked>(&fact)) Note(ticked, node, f->number);
   }
-  void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
+  void OnEngineFact(core::NodeId node, const facts::Engine& fact) override {
     if (std::holds_alternative<facts::Crashed>(fact)) Note(crashed, node, 0);
     if (std::holds_alternative<facts::Restarted>(fact)) Note(restarted, node, 0);
   }
-  template <class MakeText>
-  void Note(std::uint64_t, Duration, MakeText&&) {}
   void Note(std::vector<Line>& lines, core::NodeId node, std::uint64_t number) {
     lines.push_back({world->now(), core::Number(node), number});
   }
 };
 
 struct Played {
-  World<Clerk> world;
+  harness::World<Clerk> world;
   Diary diary;
   std::uint64_t effects(std::string_view kind) const {
     return world.physics().effects[static_cast<std::size_t>(FindFaultKind(kind))];
@@ -175,9 +172,9 @@ struct Played {
   }
 };
 
-World<Clerk> MakeOffice(const Plan& plan, const ClerkConfig& config, std::uint64_t seed) {
+harness::World<Clerk> MakeOffice(const Plan& plan, const ClerkConfig& config, std::uint64_t seed) {
   for (const FaultPlan& fault : plan.faults) EXPECT_EQ(CheckFault(fault, plan.nodes), absl::OkStatus());
-  return World<Clerk>(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
+  return harness::World<Clerk>(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
 }
 
 Played Play(const Plan& plan, const ClerkConfig& config, std::uint64_t seed = 1) {
@@ -532,7 +529,7 @@ TEST(KeepQuorum, AMajorityIsAlwaysUpAndSparedNodesAreCounted) {
     plan.keep_quorum = true;
     plan.faults = EverythingThatTakesNodesDown();
     Diary diary;
-    World<Clerk> world = MakeOffice(plan, {.send = {1ms, 9ms}, .all_send = true, .notes = true}, seed);
+    harness::World<Clerk> world = MakeOffice(plan, {.send = {1ms, 9ms}, .all_send = true, .notes = true}, seed);
     diary.world = &world;
     world.Start(diary);
     while (world.Step(diary)) ASSERT_GE(Standing(world.physics()), 3u) << "seed " << seed;
@@ -558,7 +555,7 @@ TEST(Pause, ANodeThatHaltsWhenThePauseEndsHandlesNoQueuedMessage) {
   Plan plan = Office(3s);
   plan.disk.budget = DiskBudget::kUnrestricted;
   plan.faults = {At("wipe", 1s, 200ms, {"n1"}), At("pause", 1100ms, 900ms, {"n1"})};
-  World<Clerk> world = MakeOffice(plan, {.send = {1ms, 9ms}, .all_send = true, .notes = true}, 1);
+  harness::World<Clerk> world = MakeOffice(plan, {.send = {1ms, 9ms}, .all_send = true, .notes = true}, 1);
   Diary diary;
   diary.world = &world;
   world.Start(diary);
@@ -602,7 +599,7 @@ RC_GTEST_PROP(Processes, OverlappingFaultsAreFullyUndone, ()) {
   }
   const ClerkConfig config{
       .send = {1ms, 9ms}, .all_send = true, .send_until = 4s, .tick = 40ms, .notes = true, .leads = true};
-  World<Clerk> world = MakeOffice(plan, config, seed);
+  harness::World<Clerk> world = MakeOffice(plan, config, seed);
   Diary diary;
   diary.world = &world;
   world.Start(diary);
@@ -652,12 +649,13 @@ TEST(Processes, AForkTakenMidRunContinuesLikeTheOriginal) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Plan plan = Office(4s);
     plan.faults = EverythingOften();
-    NoObserver nobody;
-    World<Clerk> world = MakeOffice(plan, {.send = {1ms, 9ms}, .all_send = true, .tick = 10ms, .notes = true}, seed);
+    Observer nobody;
+    harness::World<Clerk> world =
+        MakeOffice(plan, {.send = {1ms, 9ms}, .all_send = true, .tick = 10ms, .notes = true}, seed);
     world.Start(nobody);
     while (world.now() < 2s && world.Step(nobody)) {
     }
-    World<Clerk> fork = world;
+    harness::World<Clerk> fork = world;
     while (world.Step(nobody)) {
     }
     while (fork.Step(nobody)) {

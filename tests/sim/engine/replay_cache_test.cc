@@ -26,6 +26,7 @@ struct Hasher {
   using Request = core::None;
   using Reply = int;
   using Timer = int;
+  struct Config {};
 
   std::uint64_t hash{};  // of every record that was replayed, in order
   bool is_started{};     // volatile
@@ -35,18 +36,25 @@ struct Hasher {
     hash = hash * 31 + record.value;
   }
   void Replay(const Checkpoint& /*record*/) { ++hash; }
+  static void Start(core::Env<Hasher>& /*env*/) {}
+  static void On(const auto&... /*anything*/) {}
 };
 
-constexpr std::uint64_t kLong = ReplayCache<Hasher>::kFewestRecords;
+constexpr std::uint64_t kLong = sim::ReplayCache::kFewestRecords;
 
-void Write(core::Host<Hasher>& host, std::uint64_t count, harness::Dice& dice) {
-  for (; count > 0; --count) host.journal.emplace_back(Hasher::Number{dice(1000)});
+void Append(core::Host& host, const Hasher::Record& record) {
+  core::Effects effects;
+  effects.AddRecord().Set<Hasher::Record>(record);
+  host.Append(effects, 1);
+}
+void Write(core::Host& host, std::uint64_t count, harness::Dice& dice) {
+  for (; count > 0; --count) Append(host, Hasher::Number{dice(1000)});
 }
 
 TEST(ReplayCache, ReplaysEachRecordOnce) {
   harness::Dice dice{1};
-  core::Host<Hasher> host;
-  ReplayCache<Hasher> cache;
+  core::Host host(std::make_unique<core::HeldNode<Hasher>>());
+  sim::ReplayCache cache;
   replays = 0;
   Write(host, kLong, dice);
   for (int restart = 0; restart < 100; ++restart) {
@@ -59,23 +67,22 @@ TEST(ReplayCache, ReplaysEachRecordOnce) {
 
 TEST(ReplayCache, AgreesWithAFullReplayWhateverTheDiskLosesOrDrops) {
   harness::Dice dice{2};
-  core::Host<Hasher> host;
-  ReplayCache<Hasher> cache;
+  core::Host host(std::make_unique<core::HeldNode<Hasher>>());
+  sim::ReplayCache cache;
   for (int restart = 0; restart < 300; ++restart) {
     if (dice(20) == 0) {
-      host.checkpoint = host.written();
-      host.journal.emplace_back(Hasher::Checkpoint{});
+      Append(host, Hasher::Checkpoint{});
       host.DropObsolete(host.written());
     }
     Write(host, dice(4) == 0 ? kLong / 2 : dice(10), dice);
-    host.node.is_started = true;
+    core::NodeAs<Hasher>(*host.node).is_started = true;
     const std::uint64_t lost = dice(50) == 0 ? host.journal.size() : dice(8);  // also records that were replayed
     cache.Crash(0, host, host.written() - std::min<std::uint64_t>(lost, host.journal.size()));
-    core::Host<Hasher> plain = host;
+    core::Host plain = host;
     plain.Recover();
     cache.Recover(0, host);
-    ASSERT_EQ(host.node.hash, plain.node.hash) << "restart " << restart;
-    ASSERT_FALSE(host.node.is_started);
+    ASSERT_EQ(core::NodeAs<Hasher>(*host.node).hash, core::NodeAs<Hasher>(*plain.node).hash) << "restart " << restart;
+    ASSERT_FALSE(core::NodeAs<Hasher>(*host.node).is_started);
   }
 }
 

@@ -4,11 +4,10 @@
 
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
-#include "sim/engine/world.h"
 #include "sim/run.h"
-#include "tools/conformance/witness.h"
+#include "tests/harness/world.h"
 
-extern template struct harness::Stage<raft::Node>;
+RUN_OF_PROGRAM(raft::Node);
 
 namespace sim::tape_test {
 namespace {
@@ -36,8 +35,8 @@ Plan Storm(TieOrder order) {
 }
 
 // Stops early, like a run that a monitor ends with a violation.
-World<Node> PlayUntil(const Plan& plan, std::uint64_t seed) {
-  World<Node> world(std::make_shared<Plan>(plan), raft::Config{}, Shape{5, 5}, seed);
+harness::World<Node> PlayUntil(const Plan& plan, std::uint64_t seed) {
+  harness::World<Node> world(std::make_shared<Plan>(plan), raft::Config{}, Shape{5, 5}, seed);
   harness::Start(world);
   while (world.events() < kEvents && harness::Step(world)) {
   }
@@ -49,7 +48,7 @@ class Tape : public testing::TestWithParam<TieOrder> {};
 TEST_P(Tape, ReplayNeedsOnlyTheWindowsThatHadBegun) {
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
     Plan plan = Storm(GetParam());
-    const World<Node> drawn = PlayUntil(plan, seed);
+    const harness::World<Node> drawn = PlayUntil(plan, seed);
     plan.windows = internal::ReportWindows(drawn.windows(), drawn.now());
     ASSERT_GT(plan.windows->size(), 2u);
     ASSERT_LT(plan.windows->size(), drawn.windows().size());

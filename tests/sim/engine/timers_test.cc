@@ -13,8 +13,13 @@ using namespace std::chrono_literals;
 using core::Duration;
 using core::TrueTime;
 
-constexpr int kElection = 1;
-constexpr int kHeartbeat = 2;
+core::AnyTimer TimerOf(int number) {
+  core::AnyTimer timer;
+  timer.Set(0, number);
+  return timer;
+}
+const core::AnyTimer kElection = TimerOf(1);
+const core::AnyTimer kHeartbeat = TimerOf(2);
 
 RC_GTEST_PROP(Timers, FireWhenTheLocalClockReachesTheDeadline, ()) {
   const std::int64_t drift = *rc::gen::inRange<std::int64_t>(-100'000'000, 100'000'001);
@@ -22,7 +27,7 @@ RC_GTEST_PROP(Timers, FireWhenTheLocalClockReachesTheDeadline, ()) {
   const Duration after(*rc::gen::inRange<std::int64_t>(0, 10'000'000'000));
   Clock clock;
   clock.SetDrift({}, drift);
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   RC_ASSERT(timers.Arm(slot, after, clock, now));
   const TrueTime at = timers.slots[slot].fires_at;
@@ -32,7 +37,7 @@ RC_GTEST_PROP(Timers, FireWhenTheLocalClockReachesTheDeadline, ()) {
 
 TEST(Timers, PostponingATimerSchedulesNoNewEvent) {
   const Clock clock;
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   EXPECT_TRUE(timers.Arm(slot, 100ms, clock, TrueTime{}));
   EXPECT_FALSE(timers.Arm(slot, 150ms, clock, TrueTime{50ms}));
@@ -42,7 +47,7 @@ TEST(Timers, PostponingATimerSchedulesNoNewEvent) {
 
 TEST(Timers, ShorteningATimerSchedulesANewEvent) {
   const Clock clock;
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   EXPECT_TRUE(timers.Arm(slot, 100ms, clock, TrueTime{}));
   EXPECT_TRUE(timers.Arm(slot, 10ms, clock, TrueTime{50ms}));
@@ -51,7 +56,7 @@ TEST(Timers, ShorteningATimerSchedulesANewEvent) {
 
 TEST(Timers, AClockThatGoesFasterBringsItsTimersForward) {
   Clock clock;
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   timers.Arm(slot, 110ms, clock, TrueTime{});
   clock.SetDrift({}, Clock::kBillion / 10);
@@ -62,7 +67,7 @@ TEST(Timers, AClockThatGoesFasterBringsItsTimersForward) {
 // After a pause, overdue timers fire immediately.
 TEST(Timers, NothingIsScheduledForThePast) {
   const Clock clock;
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   timers.Arm(slot, 100ms, clock, TrueTime{});
   timers.slots[slot].queued = false;  // its event came while the node was paused
@@ -72,7 +77,7 @@ TEST(Timers, NothingIsScheduledForThePast) {
 
 TEST(Timers, ACancelledTimerIsNotScheduledAgain) {
   const Clock clock;
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t election = timers.SlotFor(kElection);
   timers.Arm(election, 100ms, clock, TrueTime{});
   const std::uint32_t heartbeat = timers.SlotFor(kHeartbeat);
@@ -85,7 +90,7 @@ TEST(Timers, ACancelledTimerIsNotScheduledAgain) {
 
 TEST(Timers, ASlotIsUsedAgainOnceNoEventPointsToIt) {
   const Clock clock;
-  Timers<int> timers;
+  sim::Timers timers;
   const std::uint32_t slot = timers.SlotFor(kElection);
   timers.Arm(slot, 100ms, clock, TrueTime{});
   timers.Cancel(kElection);
@@ -93,13 +98,14 @@ TEST(Timers, ASlotIsUsedAgainOnceNoEventPointsToIt) {
   EXPECT_NE(next, slot) << "the cancelled timer's event is still in the queue";
   timers.Arm(next, 100ms, clock, TrueTime{});
   timers.slots[slot].queued = false;
-  EXPECT_EQ(timers.SlotFor(3), slot);
+  EXPECT_EQ(timers.SlotFor(TimerOf(3)), slot);
 }
 
 TEST(Timers, ACrashClearsAllTimers) {
   const Clock clock;
-  Timers<int> timers;
-  for (const int timer : {kElection, kHeartbeat}) timers.Arm(timers.SlotFor(timer), 100ms, clock, TrueTime{});
+  sim::Timers timers;
+  for (const core::AnyTimer& timer : {kElection, kHeartbeat})
+    timers.Arm(timers.SlotFor(timer), 100ms, clock, TrueTime{});
   timers.Clear();
   for (std::uint32_t slot = 0; slot < timers.slots.size(); ++slot) {
     EXPECT_FALSE(timers.Schedule(slot, clock, TrueTime{}));

@@ -1,5 +1,4 @@
 // The world as a whole: time, faults, the two phases of a run, and the digest.
-#include "sim/engine/world.h"
 
 #include <algorithm>
 #include <cmath>
@@ -12,11 +11,10 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
+#include "tests/harness/world.h"
 #include "tools/conformance/run.h"
-#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(raft::Node);
-extern template struct harness::Stage<raft::Node>;
 
 namespace sim::world_test {
 namespace {
@@ -72,10 +70,10 @@ Plan Stormy() {
   return plan;
 }
 
-World<Node> MakeWorld(const Plan& plan, std::uint64_t seed) {
+harness::World<Node> MakeWorld(const Plan& plan, std::uint64_t seed) {
   raft::Config config;
   config.nodes = plan.nodes;
-  return World<Node>(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
+  return harness::World<Node>(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
 }
 
 Report RunPlan(const Plan& plan, std::uint64_t seed, bool record = false) {
@@ -84,7 +82,7 @@ Report RunPlan(const Plan& plan, std::uint64_t seed, bool record = false) {
   return harness::Run<Node>(plan, config, {plan.nodes, plan.nodes}, {.seed = seed, .record = record});
 }
 
-void RunToEnd(World<Node>& world) {
+void RunToEnd(harness::World<Node>& world) {
   harness::Start(world);
   while (harness::Step(world)) {
   }
@@ -95,7 +93,7 @@ void RunToEnd(World<Node>& world) {
 // A node that was paused finds its timers overdue; they fire late, not in the past.
 TEST(World, TimeNeverGoesBack) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    World<Node> world = MakeWorld(Stormy(), seed);
+    harness::World<Node> world = MakeWorld(Stormy(), seed);
     harness::Start(world);
     Duration last{};
     while (harness::Step(world)) {
@@ -138,20 +136,20 @@ TEST(World, AQuantumMakesTies) {
 
 // --- determinism -------------------------------------------------------------------
 
-core::Fingerprint DigestOf(const World<Node>& world) { return world.digest().state.Finished(); }
+core::Fingerprint DigestOf(const harness::World<Node>& world) { return world.digest().state.Finished(); }
 
 TEST(World, TheSameSeedMakesTheSameRun) {
-  World<Node> one = MakeWorld(Stormy(), 7);
-  World<Node> two = MakeWorld(Stormy(), 7);
-  World<Node> other = MakeWorld(Stormy(), 8);
-  for (World<Node>* world : {&one, &two, &other}) RunToEnd(*world);
+  harness::World<Node> one = MakeWorld(Stormy(), 7);
+  harness::World<Node> two = MakeWorld(Stormy(), 7);
+  harness::World<Node> other = MakeWorld(Stormy(), 8);
+  for (harness::World<Node>* world : {&one, &two, &other}) RunToEnd(*world);
   EXPECT_EQ(one.events(), two.events());
   EXPECT_EQ(DigestOf(one), DigestOf(two));
   EXPECT_NE(DigestOf(one), DigestOf(other));
 }
 
 TEST(World, ObservingChangesNothing) {
-  World<Node> alone = MakeWorld(Stormy(), 7);
+  harness::World<Node> alone = MakeWorld(Stormy(), 7);
   RunToEnd(alone);
   const Report watched = RunPlan(Stormy(), 7);
   const Report recorded = RunPlan(Stormy(), 7, true);
@@ -380,7 +378,7 @@ TEST(Faults, AWindowThatEndedLeavesNothingBehind) {
   Plan plan = Stormy();
   plan.core = Core::kAll;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    World<Node> world = MakeWorld(plan, seed);
+    harness::World<Node> world = MakeWorld(plan, seed);
     const std::vector<Clock> before = world.physics().clocks;
     harness::Start(world);
     while (!world.settling() && harness::Step(world)) {
@@ -405,7 +403,7 @@ TEST(Faults, AWindowThatEndedLeavesNothingBehind) {
 TEST(Faults, AClockStepIsUndone) {
   Plan plan = Quiet();
   plan.faults = {At("clock_step", 1s, 1s, {"all"})};
-  World<Node> world = MakeWorld(plan, 1);
+  harness::World<Node> world = MakeWorld(plan, 1);
   harness::Start(world);
   bool jumped = false;
   while (harness::Step(world)) {
@@ -496,7 +494,7 @@ TEST(Wire, SizesMatterWhereBandwidthIsScarce) {
 TEST(Settle, TheCoreHoldsAMajority) {
   std::set<std::size_t> sizes;
   for (std::uint64_t seed = 1; seed <= 50; ++seed) {
-    World<Node> world = MakeWorld(Stormy(), seed);
+    harness::World<Node> world = MakeWorld(Stormy(), seed);
     RunToEnd(world);
     EXPECT_GE(world.core().size(), 3u);
     EXPECT_TRUE(std::is_sorted(world.core().begin(), world.core().end()));
@@ -507,7 +505,7 @@ TEST(Settle, TheCoreHoldsAMajority) {
 
 TEST(Settle, NodesOutsideTheCoreAreFrozen) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
-    World<Node> world = MakeWorld(Stormy(), seed);
+    harness::World<Node> world = MakeWorld(Stormy(), seed);
     RunToEnd(world);
     for (std::uint32_t node = 0; node < 5; ++node) {
       const bool inside = std::count(world.core().begin(), world.core().end(), node) > 0;
@@ -525,7 +523,7 @@ TEST(Settle, CrashedNodesOutsideTheCoreStayDown) {
     Plan plan = Quiet();
     plan.core = Core::kQuorum;
     plan.faults = {At("crash", 4s, 1h, {"n0", "n1"})};
-    World<Node> world = MakeWorld(plan, seed);
+    harness::World<Node> world = MakeWorld(plan, seed);
     RunToEnd(world);
     for (const std::uint32_t node : {0u, 1u}) {
       const bool inside = std::count(world.core().begin(), world.core().end(), node) > 0;

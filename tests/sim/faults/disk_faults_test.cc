@@ -11,12 +11,11 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
+#include "tests/harness/world.h"
 #include "tests/sim/faults/fault_bench.h"
 #include "tools/conformance/run.h"
-#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(raft::Node);
-extern template struct harness::Stage<raft::Node>;
 
 namespace sim::disk_faults_test {
 namespace {
@@ -352,8 +351,8 @@ raft::Config ConfigOf(const Plan& plan) {
   config.nodes = plan.nodes;
   return config;
 }
-World<raft::Node> MakeWorld(const Plan& plan, std::uint64_t seed) {
-  return World<raft::Node>(std::make_shared<Plan>(plan), ConfigOf(plan), Shape{plan.nodes, plan.nodes}, seed);
+harness::World<raft::Node> MakeWorld(const Plan& plan, std::uint64_t seed) {
+  return harness::World<raft::Node>(std::make_shared<Plan>(plan), ConfigOf(plan), Shape{plan.nodes, plan.nodes}, seed);
 }
 Report RunPlan(const Plan& plan, std::uint64_t seed) {
   return harness::Run<raft::Node>(plan, ConfigOf(plan), {plan.nodes, plan.nodes}, {.seed = seed});
@@ -371,7 +370,7 @@ void ExpectSafeAndAlive(const Report& report, const std::string& what) {
 }
 
 // Steps until `time`, and returns whether the node was up at any point.
-bool RunUntil(World<raft::Node>& world, Duration time, std::uint32_t node) {
+bool RunUntil(harness::World<raft::Node>& world, Duration time, std::uint32_t node) {
   bool up = false;
   while (world.now() < time && harness::Step(world)) {
     up = up || (world.now() < time && world.physics().processes[node].up());
@@ -383,7 +382,7 @@ TEST(DiskFull, StopsAWritingProcessUntilTheWindowEnds) {
   Plan plan = Small();
   plan.storm = 3s;
   plan.faults = {At("disk_full", 1s, 1s, {"n1"})};
-  World<raft::Node> world = MakeWorld(plan, 1);
+  harness::World<raft::Node> world = MakeWorld(plan, 1);
   harness::Start(world);
   RunUntil(world, 1500ms, 1);
   EXPECT_FALSE(world.physics().processes[1].up()) << "n1 tried to write within half a second";
@@ -429,7 +428,7 @@ TEST(ReadLatency, MakesARestartTakeTime) {
   plan.storm = 3s;
   plan.disk.read_latency = Uniform(300ms, 300ms);
   plan.faults = {At("crash", 1s, 500ms, {"n2"})};
-  World<raft::Node> world = MakeWorld(plan, 1);
+  harness::World<raft::Node> world = MakeWorld(plan, 1);
   harness::Start(world);
   RunUntil(world, 1001ms, 2);
   EXPECT_FALSE(RunUntil(world, 1799ms, 2)) << "n2 reads its disk from 1.5s to 1.8s";
@@ -463,7 +462,7 @@ Plan CrashAtOperation(std::uint64_t operation) {
 // How many storage operations n1 makes before the window ends.
 std::uint64_t Operations(std::uint64_t seed) {
   constexpr std::uint64_t kMany = 1'000'000;
-  World<raft::Node> world = MakeWorld(CrashAtOperation(kMany), seed);
+  harness::World<raft::Node> world = MakeWorld(CrashAtOperation(kMany), seed);
   harness::Start(world);
   std::uint64_t left = kMany;
   while (!world.settling() && harness::Step(world)) {
@@ -549,10 +548,10 @@ struct Expert {
 static_assert(core::HandlesDamage<Expert> && !core::HandlesDamage<Writer> && !core::HandlesDamage<raft::Node>);
 
 template <class N>
-World<N> Alone(Plan plan, std::uint64_t seed) {
+harness::World<N> Alone(Plan plan, std::uint64_t seed) {
   plan.nodes = 1;
   plan.workload.clients = 0;
-  return World<N>(std::make_shared<Plan>(plan), typename N::Config{}, Shape{1, 1}, seed);
+  return harness::World<N>(std::make_shared<Plan>(plan), typename N::Config{}, Shape{1, 1}, seed);
 }
 
 // One step writes three records, then a sync begins and ends: operations 1 to 5. After a crash that follows record r,
@@ -564,7 +563,7 @@ TEST(CrashAtStorageOp, FallsBetweenTheRecordsOfOneStep) {
       Plan plan = Small();
       plan.faults = {
           At("crash_at_storage_op", 1ms, 1s, {"n0"}, {{"op", std::to_string(operation)}, {"restart", "1s"}})};
-      World<Writer> world = Alone<Writer>(plan, seed);
+      harness::World<Writer> world = Alone<Writer>(plan, seed);
       harness::Start(world);
       while (world.physics().processes[0].crashes == 0) ASSERT_TRUE(harness::Step(world));
       most = std::max(most, world.hosts()[0].journal.size());
@@ -586,8 +585,8 @@ Plan RottenAtOne() {
 }
 
 template <class N>
-World<N> Played(const Plan& plan, std::uint64_t seed) {
-  World<N> world = Alone<N>(plan, seed);
+harness::World<N> Played(const Plan& plan, std::uint64_t seed) {
+  harness::World<N> world = Alone<N>(plan, seed);
   harness::Start(world);
   while (harness::Step(world)) {
   }
@@ -595,7 +594,7 @@ World<N> Played(const Plan& plan, std::uint64_t seed) {
 }
 
 TEST(Damage, PermanentlyHaltsANodeWithoutADamageHandler) {
-  const World<Writer> world = Played<Writer>(RottenAtOne(), 1);
+  const harness::World<Writer> world = Played<Writer>(RottenAtOne(), 1);
   EXPECT_TRUE(world.physics().processes[0].halted);
   EXPECT_FALSE(world.physics().processes[0].up());
   EXPECT_EQ(world.physics().processes[0].crashes, 0u) << "the second crash's restart changed nothing";
@@ -608,7 +607,7 @@ TEST(Damage, IsPassedToANodeWithADamageHandler) {
   for (std::uint64_t seed = 1; seed <= 20; ++seed) {
     Plan plan = RottenAtOne();
     plan.faults.pop_back();
-    const World<Expert> world = Played<Expert>(plan, seed);
+    const harness::World<Expert> world = Played<Expert>(plan, seed);
     const Expert& node = world.hosts()[0].node;
     EXPECT_TRUE(world.physics().processes[0].up());
     EXPECT_GT(node.lost, 0u);
@@ -652,7 +651,7 @@ TEST(Damage, KeepsACrashedNodeOutOfTheCore) {
     plan.disk.budget = DiskBudget::kUnrestricted;
     plan.core = seed % 2 == 0 ? Core::kQuorum : Core::kAll;
     plan.faults = {At("latent_sector_error", 1s, 1ms, {"n2"}), At("crash", 1200ms, 1h, {"n2"})};
-    World<raft::Node> world = MakeWorld(plan, seed);
+    harness::World<raft::Node> world = MakeWorld(plan, seed);
     harness::Start(world);
     while (harness::Step(world)) {
     }
@@ -719,11 +718,11 @@ TEST(Quorum, TheSparedMajorityAlwaysMakesProgress) {
 
 // A fork continues exactly like the original, including its bad disks.
 TEST(Quorum, AForkWithDamagedDisksContinuesLikeTheOriginal) {
-  World<raft::Node> world = MakeWorld(Rotten(DiskBudget::kUnrestricted), 5);
+  harness::World<raft::Node> world = MakeWorld(Rotten(DiskBudget::kUnrestricted), 5);
   harness::Start(world);
   while (world.now() < 2s && harness::Step(world)) {
   }
-  World<raft::Node> fork = world;
+  harness::World<raft::Node> fork = world;
   while (harness::Step(world)) {
   }
   while (harness::Step(fork)) {

@@ -24,14 +24,14 @@
 namespace sim {
 
 // Draws from the seed, and remembers each draw if `records` is set.
-class Recorder final : public core::Chooser {
+class NotingChooser final : public core::Chooser {
  public:
   struct Answer {
     std::uint64_t bound = 0;
     std::uint64_t answer = 0;
     auto operator<=>(const Answer&) const = default;
   };
-  explicit Recorder(std::uint64_t seed) : seeded_(seed) {}
+  explicit NotingChooser(std::uint64_t seed) : seeded_(seed) {}
 
   std::uint64_t Choose(const core::ChoiceName& name, std::uint64_t bound) override {
     const std::uint64_t answer = seeded_.Choose(name, bound);
@@ -142,7 +142,7 @@ struct FaultBench {
 
   Plan plan;
   Physics physics;
-  Recorder chooser;
+  NotingChooser chooser;
   std::vector<ActiveFault> windows;
   std::map<std::size_t, bool> ended;                                        // by position in `windows`
   std::vector<std::uint64_t> written = std::vector<std::uint64_t>(kNodes);  // records, by node

@@ -259,7 +259,7 @@ FaultPlan Some(std::string_view kind) {
   return fault;
 }
 
-std::map<core::ChoiceName, Recorder::Answer> Asked(std::vector<FaultPlan> faults) {
+std::map<core::ChoiceName, NotingChooser::Answer> Asked(std::vector<FaultPlan> faults) {
   FaultBench bench(3);
   bench.chooser.records = true;
   bench.Draw(std::move(faults), 1s);

@@ -18,7 +18,7 @@ namespace {
 constexpr std::uint32_t kMembers = 5;
 constexpr std::uint32_t kNodes = 8;  // n5 to n7 are applications
 
-using Nodes = std::vector<std::uint32_t>;
+using NodeList = std::vector<std::uint32_t>;
 
 // Five members in three regions. The test sets their roles.
 struct Cluster {
@@ -28,23 +28,23 @@ struct Cluster {
   }
 
   // Each call is a window of its own.
-  Nodes Resolve(std::string_view target) {
+  NodeList Resolve(std::string_view target) {
     ActiveFault active;
     active.window.ordinal = windows++;
     FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
     AddVictims(target, scope);
-    Nodes nodes;
+    NodeList nodes;
     for (const core::NodeId victim : scope.victims()) nodes.push_back(core::Number(victim));
     EXPECT_EQ(std::set<std::uint32_t>(nodes.begin(), nodes.end()).size(), nodes.size()) << "no node appears twice";
     return nodes;
   }
 
-  Nodes Choose(const std::vector<std::string>& targets) {
+  NodeList Choose(const std::vector<std::string>& targets) {
     ActiveFault active;
     active.window.ordinal = windows++;
     FaultScope scope(physics, active, FaultScope::Act::kVictims, chooser);
     ChooseVictims(targets, plan, scope);
-    Nodes nodes;
+    NodeList nodes;
     for (const core::NodeId victim : scope.victims()) nodes.push_back(core::Number(victim));
     return nodes;
   }
@@ -53,7 +53,7 @@ struct Cluster {
   std::set<std::uint32_t> Ever(std::string_view target, int draws = 200) {
     std::set<std::uint32_t> ever;
     for (int i = 0; i < draws; ++i) {
-      const Nodes nodes = Resolve(target);
+      const NodeList nodes = Resolve(target);
       EXPECT_EQ(nodes.size(), 1u) << target;
       ever.insert(nodes.begin(), nodes.end());
     }
@@ -81,7 +81,7 @@ TEST(Targets, EachRepetitionAddsAVictimWhileOneIsLeft) {
   cluster.physics.roles.leader = 1;
   cluster.physics.tiers = {{"gateway", 5, 2}};
   const auto victims = [&](const std::vector<std::string>& targets) {
-    const Nodes nodes = cluster.Choose(targets);
+    const NodeList nodes = cluster.Choose(targets);
     return Set(nodes.begin(), nodes.end());
   };
   for (int window = 0; window < 100; ++window) {
@@ -102,7 +102,7 @@ TEST(Targets, OnlyACollisionChangesTheVictimsOfTheFirstEdition) {
   before.plan.quirks.repeats_victims = true;
   int collisions = 0;
   for (int window = 0; window < 100; ++window) {
-    const Nodes old = before.Choose({"any", "any"}), victims = now.Choose({"any", "any"});
+    const NodeList old = before.Choose({"any", "any"}), victims = now.Choose({"any", "any"});
     collisions += old.size() == 1 ? 1 : 0;
     ASSERT_EQ(victims.size(), 2U);
     EXPECT_TRUE(std::equal(old.begin(), old.end(), victims.begin()));
@@ -111,7 +111,7 @@ TEST(Targets, OnlyACollisionChangesTheVictimsOfTheFirstEdition) {
 }
 
 // 10000 draws of one in five: 2000 each, five standard deviations are 200.
-void ExpectUniform(Cluster& cluster, std::string_view target, const Nodes& among) {
+void ExpectUniform(Cluster& cluster, std::string_view target, const NodeList& among) {
   constexpr int kDraws = 10'000;
   std::array<int, kNodes> hits{};
   for (int i = 0; i < kDraws; ++i) ++hits[cluster.Resolve(target).front()];
@@ -135,13 +135,13 @@ TEST(Targets, ApplicationChoosesAnApplicationUniformly) {
 
 TEST(Targets, AllIsEveryMemberAndNoApplication) {
   Cluster cluster;
-  const Nodes all = cluster.Resolve("all");
+  const NodeList all = cluster.Resolve("all");
   EXPECT_EQ(Set(all.begin(), all.end()), kAnybody);
 }
 
 TEST(Targets, ANodeNameResolvesToThatNode) {
   Cluster cluster;
-  EXPECT_EQ(cluster.Resolve("n3"), Nodes{3});
+  EXPECT_EQ(cluster.Resolve("n3"), NodeList{3});
 }
 
 TEST(Targets, AnUnfilledRoleFallsBackToAnyMember) {
@@ -237,7 +237,7 @@ TEST(Targets, MinoritiesAndMajoritiesHaveUniformSizesAndMembers) {
   std::map<std::size_t, int> small, large;
   std::array<int, kMembers> in_small{}, in_large{};
   for (int i = 0; i < 9'000; ++i) {
-    const Nodes minority = cluster.Resolve("minority"), majority = cluster.Resolve("majority");
+    const NodeList minority = cluster.Resolve("minority"), majority = cluster.Resolve("majority");
     ++small[minority.size()];
     ++large[majority.size()];
     for (const std::uint32_t node : minority) ++in_small[node];
@@ -252,17 +252,17 @@ TEST(Targets, MinoritiesAndMajoritiesHaveUniformSizesAndMembers) {
 // 9000 draws of one zone in three: 3000 each, five standard deviations are 224.
 TEST(Targets, AZoneIsAllMembersOfOneRegion) {
   Cluster cluster;
-  std::map<Nodes, int> zones;
+  std::map<NodeList, int> zones;
   for (int i = 0; i < 9000; ++i) ++zones[cluster.Resolve("zone")];
   ASSERT_EQ(zones.size(), 3u);
-  for (const Nodes& zone : {Nodes{0, 1}, Nodes{2, 3}, Nodes{4}}) EXPECT_NEAR(zones[zone], 3000, 224);
-  EXPECT_EQ(cluster.Resolve("zone:south"), (Nodes{2, 3}));
+  for (const NodeList& zone : {NodeList{0, 1}, NodeList{2, 3}, NodeList{4}}) EXPECT_NEAR(zones[zone], 3000, 224);
+  EXPECT_EQ(cluster.Resolve("zone:south"), (NodeList{2, 3}));
 }
 
 // 7000 draws of one pair in seven: 1000 each, five standard deviations are 146.
 TEST(Targets, WithoutRegionsAZoneIsAConsecutiveThirdOfTheMembers) {
   Cluster cluster(7, false);
-  std::map<Nodes, int> zones;
+  std::map<NodeList, int> zones;
   for (int i = 0; i < 7'000; ++i) ++zones[cluster.Resolve("zone")];
   ASSERT_EQ(zones.size(), 7u);
   for (std::uint32_t first = 0; first < 7; ++first) EXPECT_NEAR((zones[{first, (first + 1) % 7}]), 1'000, 146);

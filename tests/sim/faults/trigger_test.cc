@@ -10,11 +10,10 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
-#include "sim/engine/world.h"
 #include "sim/run.h"
-#include "tools/conformance/witness.h"
+#include "tests/harness/world.h"
 
-extern template struct harness::Stage<raft::Node>;
+RUN_OF_PROGRAM(raft::Node);
 
 namespace sim::trigger_test {
 namespace {
@@ -93,9 +92,9 @@ Played Play(const Plan& plan, std::uint64_t seed = 1) {
   Played played;
   raft::Config config;
   config.nodes = plan.nodes;
-  World<Node> world(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
-  harness::Start(world, played.log);
-  while (harness::Step(world, played.log)) {
+  harness::World<Node> world(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
+  world.Start(played.log);
+  while (world.Step(played.log)) {
   }
   played.windows = internal::ReportWindows(world.windows(), world.now());
   for (const FaultReport& fault : internal::ReportFaults(world.windows(), world.physics()))

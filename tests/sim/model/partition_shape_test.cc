@@ -17,7 +17,7 @@ namespace {
 constexpr std::uint32_t kSmallest = 2, kLargest = 9;
 constexpr int kDraws = 100'000;  // over all sizes
 
-using Nodes = core::List<std::uint32_t>;
+using NodeGroup = core::List<std::uint32_t>;
 
 struct Source {
   core::Seeded chooser{1};
@@ -28,8 +28,8 @@ struct Source {
 };
 
 // All nodes, with a random one first.
-Nodes Cluster(std::uint32_t size, Source& source) {
-  Nodes nodes(size);
+NodeGroup Cluster(std::uint32_t size, Source& source) {
+  NodeGroup nodes(size);
   for (std::uint32_t node = 0; node < size; ++node) nodes[node] = node;
   std::swap(nodes[0], nodes[source(size)]);
   return nodes;
@@ -41,7 +41,7 @@ void ForDivisions(PartitionShape shape, Check&& check) {
   Source source;
   const Draws draw = std::ref(source);
   for (int i = 0; i < kDraws; ++i) {
-    const Nodes nodes = Cluster(kSmallest + static_cast<std::uint32_t>(i) % (kLargest - kSmallest + 1), source);
+    const NodeGroup nodes = Cluster(kSmallest + static_cast<std::uint32_t>(i) % (kLargest - kSmallest + 1), source);
     const Division division = Divide(shape, nodes, draw);
     const std::set<std::uint32_t> side(division.side.begin(), division.side.end());
     ASSERT_EQ(side.size(), division.side.size()) << "no node appears twice";
@@ -50,7 +50,7 @@ void ForDivisions(PartitionShape shape, Check&& check) {
   }
 }
 
-void ExpectBothSides(const Nodes& nodes, const Division& division) {
+void ExpectBothSides(const NodeGroup& nodes, const Division& division) {
   ASSERT_GE(division.side.size(), 1u);
   ASSERT_LT(division.side.size(), nodes.size()) << "the other side is not empty";
   ASSERT_TRUE(division.bridge.empty());
@@ -58,7 +58,7 @@ void ExpectBothSides(const Nodes& nodes, const Division& division) {
 }
 
 TEST(PartitionShape, HalvesDifferByOneAtMost) {
-  ForDivisions(PartitionShape::kHalves, [](const Nodes& nodes, const Division& division) {
+  ForDivisions(PartitionShape::kHalves, [](const NodeGroup& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     const std::size_t others = nodes.size() - division.side.size();
     ASSERT_TRUE(others == division.side.size() || others == division.side.size() + 1);
@@ -66,14 +66,14 @@ TEST(PartitionShape, HalvesDifferByOneAtMost) {
 }
 
 TEST(PartitionShape, AMinorityThirdHasAtMostAThirdAndAtLeastOneNode) {
-  ForDivisions(PartitionShape::kMinorityThird, [](const Nodes& nodes, const Division& division) {
+  ForDivisions(PartitionShape::kMinorityThird, [](const NodeGroup& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     ASSERT_LE(division.side.size(), std::max<std::size_t>(1, nodes.size() / 3));
   });
 }
 
 TEST(PartitionShape, IsolateOneIsolatesTheFirstNode) {
-  ForDivisions(PartitionShape::kIsolateOne, [](const Nodes& nodes, const Division& division) {
+  ForDivisions(PartitionShape::kIsolateOne, [](const NodeGroup& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     ASSERT_EQ(division.side.size(), 1u);
   });
@@ -82,7 +82,7 @@ TEST(PartitionShape, IsolateOneIsolatesTheFirstNode) {
 // Of nine nodes, each of the sizes 1 to 8 in an eighth of 12500 draws: 1562, five standard deviations are 185.
 TEST(PartitionShape, UniformSizeMakesEachNonEmptySizeEquallyLikely) {
   std::map<std::size_t, int> sizes;
-  ForDivisions(PartitionShape::kUniformSize, [&](const Nodes& nodes, const Division& division) {
+  ForDivisions(PartitionShape::kUniformSize, [&](const NodeGroup& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     if (nodes.size() == kLargest) ++sizes[division.side.size()];
   });
@@ -93,11 +93,11 @@ TEST(PartitionShape, UniformSizeMakesEachNonEmptySizeEquallyLikely) {
 // Four nodes can be divided in 7 ways, identified by the side of node 0. Each is expected in 1786 of 12500 draws; five
 // standard deviations are 196.
 TEST(PartitionShape, UniformPartitionMakesEachDivisionEquallyLikely) {
-  std::map<Nodes, int> ways;
-  ForDivisions(PartitionShape::kUniformPartition, [&](const Nodes& nodes, const Division& division) {
+  std::map<NodeGroup, int> ways;
+  ForDivisions(PartitionShape::kUniformPartition, [&](const NodeGroup& nodes, const Division& division) {
     ExpectBothSides(nodes, division);
     if (nodes.size() != 4) return;
-    Nodes with_zero;
+    NodeGroup with_zero;
     const bool zero_inside = std::count(division.side.begin(), division.side.end(), 0u) > 0;
     for (std::uint32_t node = 0; node < 4; ++node) {
       const bool inside = std::count(division.side.begin(), division.side.end(), node) > 0;
@@ -111,8 +111,8 @@ TEST(PartitionShape, UniformPartitionMakesEachDivisionEquallyLikely) {
 
 // Two nodes have no third to be the bridge, and stay together.
 TEST(PartitionShape, EveryPathBetweenTheSidesGoesOverTheBridge) {
-  ForDivisions(PartitionShape::kBridge, [](const Nodes& nodes, const Division& division) {
-    ASSERT_EQ(division.bridge, Nodes{nodes.front()});
+  ForDivisions(PartitionShape::kBridge, [](const NodeGroup& nodes, const Division& division) {
+    ASSERT_EQ(division.bridge, NodeGroup{nodes.front()});
     std::set<std::uint32_t> reached(division.side.begin(), division.side.end());
     ASSERT_FALSE(reached.contains(nodes.front()));
     const std::size_t others = nodes.size() - 1 - reached.size();
@@ -123,7 +123,7 @@ TEST(PartitionShape, EveryPathBetweenTheSidesGoesOverTheBridge) {
 }
 
 // For each node, the nodes that it receives from, including itself.
-std::map<std::uint32_t, std::set<std::uint32_t>> Heard(const Nodes& nodes, const core::List<Edge>& cut) {
+std::map<std::uint32_t, std::set<std::uint32_t>> Heard(const NodeGroup& nodes, const core::List<Edge>& cut) {
   std::map<std::uint32_t, std::set<std::uint32_t>> heard;
   for (const std::uint32_t to : nodes) {
     for (const std::uint32_t from : nodes) {
@@ -136,7 +136,7 @@ std::map<std::uint32_t, std::set<std::uint32_t>> Heard(const Nodes& nodes, const
 TEST(PartitionShape, InTheRingEveryNodeReceivesFromADifferentMajority) {
   Source source;
   for (int i = 0; i < kDraws; ++i) {
-    Nodes nodes = Cluster(kSmallest + static_cast<std::uint32_t>(i) % (kLargest - kSmallest + 1), source);
+    NodeGroup nodes = Cluster(kSmallest + static_cast<std::uint32_t>(i) % (kLargest - kSmallest + 1), source);
     ShuffleRest(nodes, std::ref(source));
     const auto size = static_cast<std::uint32_t>(nodes.size());
     const core::List<Edge> cut = CutRing(nodes);
@@ -184,7 +184,7 @@ TEST(PartitionShape, ASingleNodeFormsOneSide) {
        {PartitionShape::kHalves, PartitionShape::kMinorityThird, PartitionShape::kIsolateOne,
         PartitionShape::kUniformSize, PartitionShape::kUniformPartition, PartitionShape::kBridge}) {
     const Division division = Divide(shape, {4}, std::ref(source));
-    EXPECT_EQ(division.side, Nodes{4});
+    EXPECT_EQ(division.side, NodeGroup{4});
     EXPECT_TRUE(division.bridge.empty());
   }
   EXPECT_TRUE(CutRing({4}).empty());

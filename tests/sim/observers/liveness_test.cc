@@ -9,6 +9,7 @@
 #include "gtest/gtest.h"
 #include "invariants/invariant.h"
 #include "sim/run.h"
+#include "tools/conformance/run.h"
 
 namespace sim::liveness_test {
 namespace {
@@ -134,8 +135,7 @@ Plan TwoNodes() {
 
 template <Vice kVice>
 Report RunIdlers(const Plan& plan, const RunOptions& options = {}) {
-  invariants::Panel<Idler<kVice>> panel;
-  return Run<Idler<kVice>>(std::make_shared<Plan>(plan), {}, Shape{2, 2}, panel, options);
+  return harness::Run<Idler<kVice>>(plan, {}, Shape{2, 2}, options);
 }
 
 std::string Broken(const Report& report) { return report.violation ? report.violation->monitor : "nothing"; }

@@ -9,11 +9,10 @@
 #include "gtest/gtest.h"
 #include "protocols/consensus/raft.h"
 #include "sim/run.h"
+#include "tests/harness/world.h"
 #include "tools/conformance/run.h"
-#include "tools/conformance/witness.h"
 
 RUN_OF_PROGRAM(raft::Node);
-extern template struct harness::Stage<raft::Node>;
 
 namespace sim::trail_test {
 namespace {
@@ -49,10 +48,10 @@ Plan Stormy(core::Duration storm) {
   return plan;
 }
 
-World<Node> MakeWorld(const Plan& plan, std::uint64_t seed) {
+harness::World<Node> MakeWorld(const Plan& plan, std::uint64_t seed) {
   raft::Config config;
   config.nodes = plan.nodes;
-  return World<Node>(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
+  return harness::World<Node>(std::make_shared<Plan>(plan), config, Shape{plan.nodes, plan.nodes}, seed);
 }
 
 Report RunPlan(const Plan& plan, std::uint64_t seed, bool trail) {
@@ -74,7 +73,7 @@ std::map<std::string, std::string> LastValues(const Trail& trail) {
 std::vector<std::string> ValuesOf(const Node& node, const std::vector<internal::Field>& fields) {
   const core::WithoutFieldNames as_in_trails;
   std::vector<const void*> places;
-  internal::FindFields(node, places);
+  internal::FindFields(core::StructTypeOf<Node>::kValue, &node, places);
   std::vector<std::string> values;
   for (std::size_t i = 0; i < fields.size(); ++i) values.push_back(internal::Brief(fields[i], places[i]));
   return values;
@@ -84,8 +83,8 @@ std::vector<std::string> ValuesOf(const Node& node, const std::vector<internal::
 TEST(Trail, ApplyingAllChangesGivesTheFinalStateOfEveryNode) {
   std::uint64_t events = 0, crashes = 0;
   for (std::uint64_t seed = 1; seed <= 10; ++seed) {
-    World<Node> world = MakeWorld(Stormy(1s), seed);
-    TrailRecorder<Node> recorder(world.hosts().size());
+    harness::World<Node> world = MakeWorld(Stormy(1s), seed);
+    TrailRecorder recorder(world);
     harness::Start(world);
     recorder.Note(world);
     while (harness::Step(world)) recorder.Note(world);
@@ -97,7 +96,7 @@ TEST(Trail, ApplyingAllChangesGivesTheFinalStateOfEveryNode) {
 
     const Node nothing{};
     std::vector<internal::Field> fields;
-    internal::DescribeFields("", nothing, fields);
+    internal::DescribeFields("", *world.type().fields, fields);
     const std::vector<std::string> empty = ValuesOf(nothing, fields);
     const std::map<std::string, std::string> last = LastValues(trail);
     for (std::uint32_t node = 0; node < world.hosts().size(); ++node) {
@@ -137,7 +136,8 @@ TEST(Trail, StaysShortHoweverLongTheRun) {
 TEST(Trail, LongListsShowTheirEnd) {
   std::vector<int> list;
   for (int i = 0; i < 100; ++i) list.push_back(i);
-  const internal::Field field = internal::FieldOf<std::vector<int>>("list");
+  const core::FieldType type = core::FieldTypeOf<std::vector<int>>("list");
+  const internal::Field field{"list", type.fingerprint, type.append, type.is_list};
   const std::string brief = internal::Brief(field, &list);
   EXPECT_EQ(brief.substr(0, brief.size() - 8), "[... 91 92 93 94 95 96 97 98 99]#");
   list[0] = 1;

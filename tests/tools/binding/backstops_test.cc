@@ -15,9 +15,11 @@
 #include "invariants/traits.h"
 #include "protocols/core/facts/coordination_facts.h"
 #include "protocols/core/facts/member_facts.h"
+#include "protocols/core/facts/promise_facts.h"
 #include "protocols/core/facts/read_facts.h"
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
+#include "tests/harness/typed.h"
 #include "tools/running/experiment.h"
 #include "tools/running/verdicts/verdict.h"
 
@@ -31,7 +33,7 @@ struct Counter {
   using Request = core::None;
   using Fact = std::variant<facts::CounterAccessed, facts::LeaderElected>;
 };
-using Panel = invariants::Panel<Counter>;
+using Panel = harness::Panel<Counter>;
 
 void LoseUpdate(Panel& panel) { panel.OnFact({}, facts::CounterAccessed{{}, true, 0}); }
 void ElectTwo(Panel& panel) {

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "gtest/gtest.h"
+#include "tests/harness/run_of_clients.h"
 #include "tools/bind.h"
 #include "tools/running/experiment.h"
 #include "tools/running/verdicts/verdict.h"
@@ -78,7 +79,7 @@ sim::Report Play(const std::string& set) {
   const auto scenario = scenarios::ParseScenario(text, {}, {&set, 1}).value();
   Job job;
   job.plan = &scenario.plan;
-  sim::Report report = internal::RunClients<Node>(job).value();
+  sim::Report report = harness::RunOfClients<Node>()(job).value();
   Judge(scenario.plan, report);
   return report;
 }

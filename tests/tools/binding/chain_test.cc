@@ -7,6 +7,7 @@
 
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
+#include "tests/harness/run_of_clients.h"
 #include "tests/tools/binding/chain_node.h"
 #include "tools/bind.h"
 #include "tools/properties/drawn_run.h"
@@ -99,7 +100,7 @@ TEST_F(Chain, ARuleThatNeverOwesServiceIsAnError) {
   const sim::Plan plan = Outage({}).value().scenario.plan;
   Job job;
   job.plan = &plan;
-  EXPECT_THAT((internal::RunClients<Node, NeverOwes>(job).status().ToString()), HasSubstr("every node is healthy"));
+  EXPECT_THAT((harness::RunOfClients<Node, NeverOwes>()(job).status().ToString()), HasSubstr("every node is healthy"));
 }
 
 TEST_F(Chain, AFaultWaitsForAFactAndHitsAState) {

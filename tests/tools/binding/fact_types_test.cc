@@ -49,10 +49,9 @@ struct Tree {
 // The wire form of the fact that was read.
 template <class F>
 std::optional<std::string> Reread(const std::string& bytes) {
-  invariants::LogViews logs;
   std::optional<std::string> again;
   const auto take = [&](const void* fact) { again = core::ToWire(*static_cast<const F*>(fact)); };
-  const bool is_read = kFactTypes<std::variant<F>>[0].read(bytes, core::NodeId{}, logs, take);
+  const bool is_read = kFactTypes<std::variant<F>>[0].read(bytes, take);
   EXPECT_EQ(is_read, again.has_value());
   return again;
 }

@@ -7,6 +7,7 @@
 #include "gmock/gmock.h"
 #include "gtest/gtest.h"
 #include "scenarios/format/file.h"
+#include "tests/harness/run_of_clients.h"
 #include "tests/harness/temporary_folder.h"
 #include "tools/bind.h"
 #include "tools/commands/run_command.h"
@@ -88,7 +89,7 @@ Said RunWhatReads(const std::string& what, SeedRange seeds = {1, 1}) {
   protocol.parameters = internal::DescribeParameters<outside::Config>();
   protocol.check = internal::CheckConfig<outside::Config>;
   protocol.patience = [](const sim::Plan&) { return core::Duration(std::chrono::seconds(1)); };
-  protocol.run = internal::RunClients<outside::Node>;
+  protocol.run = harness::RunOfClients<outside::Node>();
   AddToCatalog(std::move(protocol));
 
   const harness::TemporaryFolder folder;

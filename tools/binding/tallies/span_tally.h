@@ -38,6 +38,9 @@ class SpanTally {
     On(node, f, own_logs_);
   }
 
+  using Fact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::SpanAcknowledged,
+                            facts::SpanStored, facts::StoreEmptied, facts::Crashed, facts::InCore,
+                            facts::MembershipAdopted, facts::ChildStarted>;
   // `logs` must have observed the fact.
   using Logs = invariants::LogViews;
   void On(core::NodeId node, const facts::SpanEmitted&, const Logs& logs);
@@ -93,82 +96,6 @@ class SpanTally {
   std::array<invariants::SpanSet, facts::kDiscardReasonNames.size()> given_up_{};  // by reason
   invariants::Column repeats_;  // by span: its further emissions, less its further arrivals
   std::uint64_t extra_copies_ = 0;
-};
-
-// These pass facts to a SpanTimer (span_timer.h), so that no protocol's binding depends on its state.
-class SpanTimer;
-using TimedFact =
-    std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanStored, facts::SpanFiled, facts::ReportMerged,
-                 facts::SpanDiscarded, facts::StoreShared, facts::StoreEmptied, facts::Crashed, facts::Restarted,
-                 facts::PauseChanged, facts::MembershipAdopted, facts::InCore>;
-template <class F>
-void TimeFact(SpanTimer& timer, core::NodeId node, const F& f, const invariants::LogViews& logs, core::TrueTime now);
-void TimeStored(SpanTimer& timer, core::NodeId node, invariants::SpanSet::Words spans, core::TrueTime now);
-
-// A panel that also counts and times spans.
-template <class Panel>
-class Tally : public Panel {
- public:
-  using Panel::Panel;
-  template <class Fact>
-  void OnFact(core::NodeId node, const Fact& fact) {
-    Panel::OnFact(node, fact);
-    core::Visit([&](const auto& f) { Note(node, f); }, fact);
-  }
-  // See sim::Watcher.
-  using Visited = std::conditional_t < requires { requires std::same_as<typename Panel::Visited, Panel>; }
-  , Tally, void > ;
-  template <class F>
-  void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
-    Panel::OnAlternative(node, index, f);
-    Note(node, f);
-  }
-  void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
-    Panel::OnEngineFact(node, fact);
-    core::Visit([&](const auto& f) { Note(node, f); }, fact);
-  }
-  // Shortcuts for the two most frequent facts; see sim::Watcher.
-  void OnCarried(core::NodeId node, std::span<const facts::SpanCarried> spans) { Panel::TellCarried(node, spans); }
-  template <class Fact>
-  std::size_t OnStored(core::NodeId node, std::span<const Fact> announced) {
-    const invariants::StoredRun* const run = Panel::TellStored(node, announced);
-    if (run == nullptr) return 0;
-    tally_.OnStored(node, *run, this->logs());
-    if (timer_ != nullptr) TimeStored(*timer_, node, run->words, this->now());
-    return run->size();
-  }
-  sim::SpanCounts Counts() const { return tally_.Counts(); }
-  const SpanTally& tally() const { return tally_; }
-  // Also forwards facts to `tiers`, unless it is null.
-  void TallyTiers(TierTally* tiers) { tiers_ = tiers; }
-  void TimeSpans(SpanTimer* timer, SpanWaits* waits) {
-    timer_ = timer;
-    waits_ = waits;
-  }
-
- private:
-  template <class F>
-  void Note(core::NodeId node, const F& f) {
-    if constexpr (requires { this->logs(); }) {
-      tally_.On(node, f, this->logs());
-    } else {
-      tally_.On(node, f);
-    }
-    if constexpr (core::AlternativeOf<F, TimedFact> && requires { this->now(); }) {
-      if (timer_ != nullptr) TimeFact(*timer_, node, f, this->logs(), this->now());
-    }
-    if constexpr (core::AlternativeOf<F, SpanWaits::Fact> && requires { this->now(); }) {
-      if (waits_ != nullptr) waits_->On(node, f, IndexOf(this->logs()), this->now());
-    }
-    if constexpr (core::AlternativeOf<F, TierTally::Fact> && requires { this->now(); }) {
-      if (tiers_ != nullptr) tiers_->On(node, f, this->now(), this->logs().ledger());
-    }
-  }
-
-  SpanTally tally_;
-  TierTally* tiers_ = nullptr;
-  SpanTimer* timer_ = nullptr;
-  SpanWaits* waits_ = nullptr;
 };
 
 }  // namespace tools

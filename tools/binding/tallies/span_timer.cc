@@ -318,29 +318,4 @@ void SpanTimer::Finish(const invariants::SpanSet& lost, const invariants::SpanIn
   if (limited_) levels.late_spans = WorstLateness(index);
 }
 
-// --- for span_tally.h ----------------------------------------------------------------------
-
-void TimeStored(SpanTimer& timer, core::NodeId node, invariants::SpanSet::Words spans, core::TrueTime now) {
-  timer.OnStored(node, spans, now);
-}
-
-template <class F>
-void TimeFact(SpanTimer& timer, core::NodeId node, const F& f, const invariants::LogViews& logs, core::TrueTime now) {
-  timer.On(node, f, logs.ledger().span(), now);
-}
-template void TimeFact(SpanTimer&, core::NodeId, const facts::SpanEmitted&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::SpanConfirmed&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::SpanStored&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::SpanFiled&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::ReportMerged&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::SpanDiscarded&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::StoreShared&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::StoreEmptied&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::Crashed&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::Restarted&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::PauseChanged&, const SpanTally::Logs&, core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::MembershipAdopted&, const SpanTally::Logs&,
-                       core::TrueTime);
-template void TimeFact(SpanTimer&, core::NodeId, const facts::InCore&, const SpanTally::Logs&, core::TrueTime);
-
 }  // namespace tools

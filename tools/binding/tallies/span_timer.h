@@ -13,6 +13,7 @@
 #include <array>
 #include <cstdint>
 #include <optional>
+#include <variant>
 #include <vector>
 
 #include "invariants/span_index.h"
@@ -31,6 +32,11 @@ class SpanWaits;
 
 class SpanTimer {
  public:
+  using Fact =
+      std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanStored, facts::SpanFiled, facts::ReportMerged,
+                   facts::SpanDiscarded, facts::StoreShared, facts::StoreEmptied, facts::Crashed, facts::Restarted,
+                   facts::PauseChanged, facts::MembershipAdopted, facts::InCore>;
+
   // The place at which spans count as stored: the cluster, or a tier's own store.
   struct Backend {
     facts::Destinations destination = facts::kBackend;

@@ -10,8 +10,6 @@
 
 namespace tools {
 
-const invariants::SpanIndex& IndexOf(const invariants::LogViews& logs) { return logs.ledger().index(); }
-
 SpanWaits::SpanWaits(const sim::Plan& plan, facts::Destinations destination, std::optional<core::Fingerprint> told)
     : destination_(destination),
       told_(told),

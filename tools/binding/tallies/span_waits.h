@@ -20,8 +20,6 @@
 
 namespace tools {
 
-const invariants::SpanIndex& IndexOf(const invariants::LogViews& logs);
-
 class SpanWaits final : public sim::ExportObserver {
  public:
   using Fact = std::variant<facts::SpanEmitted, facts::SpanConfirmed, facts::SpanDropped, facts::SpanAccepted,

@@ -8,7 +8,7 @@
 #include <type_traits>
 #include <variant>
 
-#include "invariants/invariant.h"
+#include "invariants/panel.h"
 #include "protocols/core/facts/evidence_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "tools/binding/witness/step.h"
@@ -38,7 +38,7 @@ inline LossGround RetryTime(Duration used, Duration allowed) {
 
 struct Moment {
   const Step& step;
-  invariants::internal::Seats& panel;
+  invariants::Panel& panel;
   LocalTime now{};
   LocalTime wakes = kNever;  // when the node's next timer is due
   Duration lateness{};       // of all its timers so far

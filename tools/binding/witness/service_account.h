@@ -48,7 +48,7 @@ class ServiceAccount {
     const Step& step = moment.step;
     const bool is_called = step.cause == Step::Cause::kCall;
     const facts::WireContext received =
-        is_called ? ReadContext(step.call.traceparent, step.call.tracestate) : facts::WireContext{};
+        is_called ? ReadContext(step.call->traceparent, step.call->tracestate) : facts::WireContext{};
     const std::size_t before = running_.size();
     moment.ForEachClaim([&]<class F>(const F& f) {
       if constexpr (std::is_same_v<F, facts::ChildStarted>) Begin(f, received, moment);
@@ -78,9 +78,9 @@ class ServiceAccount {
   }
 
   void Begin(const facts::ChildStarted& f, const facts::WireContext& received, const Moment& moment) {
-    const collector::Call& call = moment.step.call;
+    const collector::Call* const call = moment.step.call;
     const collector::CallTree tree = moment.step.cause == Step::Cause::kCall
-                                         ? collector::CallTree{call.key, call.depth, call.has_error}
+                                         ? collector::CallTree{call->key, call->depth, call->has_error}
                                          : collector::CallTree::OfRequest(f.origin.request, *config_);
     const core::Fingerprint key = core::FingerprintOf(f.span);
     spans_->Prefetch(key);

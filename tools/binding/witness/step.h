@@ -14,7 +14,7 @@
 #include "protocols/core/facts/tier_facts.h"
 #include "protocols/core/facts/witness_facts.h"
 #include "protocols/core/variants.h"
-#include "sim/engine/lifecycle.h"
+#include "sim/observers/observer.h"
 
 namespace tools::witness {
 
@@ -41,7 +41,7 @@ struct Step {
   Cause cause{};
   sim::Lifecycle lifecycle{};
   std::uint32_t timer{};
-  collector::Call call;
+  const collector::Call* call = nullptr;
   collector::Export request;
   collector::ExportAnswer answer;
   collector::ExportRefused refusal;

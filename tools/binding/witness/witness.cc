@@ -5,6 +5,7 @@
 #include <deque>
 #include <vector>
 
+#include "invariants/panel.h"
 #include "protocols/collector/tiers/messages.h"
 #include "protocols/core/check.h"
 #include "protocols/machines/span_store.h"
@@ -17,12 +18,11 @@
 #include "tools/binding/witness/tier_repeats.h"
 
 namespace tools::witness {
-namespace {
 
 // The timers of one process. One that is set for a range counts with its longest time.
 class Timetable {
  public:
-  Moment Enter(const Step& step, invariants::internal::Seats& panel) {
+  Moment Enter(const Step& step, invariants::Panel& panel) {
     const LocalTime now = step.context->clocks->Local();
     if (step.Is(sim::Lifecycle::kStart)) *this = {};
     if (now > next_) lateness_ += now - next_;
@@ -50,6 +50,8 @@ class Timetable {
   bool is_draining_ = false;
 };
 
+namespace {
+
 // How many traces may begin while a slow operation runs and its span waits for an export. Each has at least one span.
 std::size_t TracesOfLateSpan(const collector::Traffic& traffic) {
   const collector::GeneratedConfig& generated = traffic.generated;
@@ -58,13 +60,13 @@ std::size_t TracesOfLateSpan(const collector::Traffic& traffic) {
   return generated.spans_per_second * static_cast<std::size_t>(wait.count());
 }
 
+}  // namespace
+
 struct ApplicationAccount {
   std::optional<ServiceAccount> service;
   std::optional<SdkAccount> sdk;
   ExportAttempts attempts;
 };
-
-}  // namespace
 
 class Witness::Accounts {
  public:
@@ -85,7 +87,7 @@ class Witness::Accounts {
     }
   }
 
-  void Judge(const Step& step, invariants::internal::Seats& panel) {
+  void Judge(const Step& step, invariants::Panel& panel) {
     if (core::Number(step.context->self) < backend_) return JudgeBackend({step, panel});
     const std::uint32_t place = core::Number(step.context->self) - backend_;
     CHECK(place < timetables_.size());
@@ -168,20 +170,117 @@ class Witness::Accounts {
   std::vector<TierRepeats*> repeats_of_;  // by collector
 };
 
-Witness::Witness(const collector::Traffic& traffic, const collector::Assignment& assignment, std::uint32_t backend)
-    : backend_(backend), accounts_(std::make_unique<Accounts>(traffic, assignment, backend)) {}
+namespace {
+
+template <class Claim>
+struct ClaimedFacts;
+template <class... F>
+struct ClaimedFacts<std::variant<const F*...>> {
+  using Type = std::variant<F...>;
+};
+
+// A tier has one timer.
+std::uint32_t NumberOf(const core::Any& timer) {
+  const auto* own = timer.If<collector::ApplicationTimer>();
+  return own != nullptr ? static_cast<std::uint32_t>(own->kind) : 0;
+}
+bool IsOfReader(const core::Any& timer) { return timer.If<collector::ReaderTimer>() != nullptr; }
+
+template <class M>
+void Collect(const core::Effects::Sent& sent, core::List<Step::Sent<M>>& list) {
+  if (const M* message = sent.message.If<M>()) list.push_back({sent.to, message});
+}
+
+}  // namespace
+
+Witness::Witness(const collector::Traffic& traffic, const collector::Assignment& assignment, std::uint32_t backend,
+                 std::span<const invariants::FactTag> facts)
+    : backend_(backend), accounts_(std::make_unique<Accounts>(traffic, assignment, backend)) {
+  const auto claim = [](const auto& fact, Step& step, [[maybe_unused]] const invariants::LogViews& logs) {
+    step.claims.emplace_back(&fact);
+    if constexpr (requires { logs.Prefetch(fact); }) logs.Prefetch(fact);  // while the witness works
+  };
+  claims_.reserve(facts.size());
+  for (const invariants::FactTag tag : facts)
+    claims_.push_back(
+        core::HandlerAmong<ClaimedFacts<Step::Claim>::Type, Step&, const invariants::LogViews&>(tag, claim));
+}
 Witness::~Witness() = default;
 
-void Witness::Judge(Step& step, invariants::internal::Seats& panel) {
-  panel.OnSupplied(step.context->self, std::variant_size_v<facts::OfWitness>, &step);
-  accounts_->Judge(step, panel);
-  step.claims.clear();
-  step.calls.clear();
-  step.exports.clear();
-  step.refusals.clear();
-  step.answers.clear();
-  step.records.clear();
-  step.timers.clear();
+// Of the cluster's steps, only the arrival of an export matters. A reader has no part in exporting.
+void Witness::See(const sim::ObservedStep& seen, invariants::Panel& panel) {
+  const core::Any* const value = seen.cause.value;
+  if (core::Number(seen.context.self) < backend_ && (value == nullptr || value->If<collector::Export>() == nullptr))
+    return;
+  NoteCause(seen.cause);
+  if (step_.cause == Step::Cause::kReading) return;
+  step_.context = &seen.context;
+  step_.injected = seen.injected;
+  step_.is_killed = seen.is_killed;
+  NoteEffects(seen.effects, panel.logs());
+  panel.OnSupplied(seen.context.self, std::variant_size_v<facts::OfWitness>, &step_);
+  accounts_->Judge(step_, panel);
+  step_.claims.clear();
+  step_.calls.clear();
+  step_.exports.clear();
+  step_.refusals.clear();
+  step_.answers.clear();
+  step_.records.clear();
+  step_.timers.clear();
+}
+
+void Witness::NoteCause(const sim::StepCause& cause) {
+  using Kind = sim::StepCause::Kind;
+  step_.cause = Step::Cause::kOther;
+  if (cause.kind == Kind::kOther) return;
+  if (cause.kind == Kind::kLifecycle) {
+    step_.cause = Step::Cause::kLifecycle;
+    step_.lifecycle = cause.lifecycle;
+  } else if (cause.kind == Kind::kTimer) {
+    step_.cause = IsOfReader(*cause.value) ? Step::Cause::kReading : Step::Cause::kTimer;
+    step_.timer = NumberOf(*cause.value);
+  } else if (const auto* call = cause.value->If<collector::Call>()) {
+    step_.cause = Step::Cause::kCall;
+    step_.call = call;
+  } else if (const auto* request = cause.value->If<collector::Export>()) {
+    step_.cause = Step::Cause::kExport;
+    step_.from = cause.from;
+    step_.request = *request;
+  } else if (const auto* answer = cause.value->If<collector::ExportAnswer>()) {
+    step_.cause = Step::Cause::kAnswer;
+    step_.from = cause.from;
+    step_.answer = *answer;
+  } else if (const auto* refusal = cause.value->If<collector::ExportRefused>()) {
+    step_.cause = Step::Cause::kRefusal;
+    step_.refusal = *refusal;
+  } else if (cause.value->If<collector::TraceAnswer>() != nullptr) {
+    step_.cause = Step::Cause::kReading;
+  }
+}
+
+void Witness::NoteEffects(const core::Effects& effects, const invariants::LogViews& logs) {
+  for (const core::Any& fact : effects.announced) {
+    if (const auto claim = claims_[fact.place()]) claim(fact.value(), step_, logs);
+  }
+  for (const auto* list : {&effects.sent_unsynced, &effects.sent}) {
+    for (const core::Effects::Sent& sent : *list) {
+      Collect(sent, step_.calls);
+      Collect(sent, step_.exports);
+      Collect(sent, step_.refusals);
+      Collect(sent, step_.answers);
+    }
+  }
+  for (const core::Any& record : effects.written) {
+    if (const auto* own = record.If<tiers::TierRecord>()) step_.records.push_back(own);
+    if (record.If<tiers::QueuesEmptied>() != nullptr) step_.records.push_back(nullptr);
+  }
+  for (const core::Effects::TimerChange& change : effects.timers) {
+    if (IsOfReader(change.timer.value())) continue;
+    // Field by field: a copy of the whole would wait for the node's stores.
+    Step::TimerChange& seen = step_.timers.emplace_back();
+    seen.timer = NumberOf(change.timer.value());
+    if (change.after) seen.after = core::Between{change.after->min, change.after->max};
+  }
 }
 
 void Witness::CountEarlyDecisions(sim::TierCounts& counts) const { accounts_->CountEarlyDecisions(counts); }

@@ -4,6 +4,7 @@
 #include <map>
 #include <utility>
 
+#include "invariants/panel.h"
 #include "invariants/workloads/workload.h"
 #include "tools/binding/workloads/final_calls.h"
 #include "tools/binding/workloads/promises.h"
@@ -40,9 +41,9 @@ class WorkloadDriver::State {
 
   [[nodiscard]] std::string_view invariant() const { return judge_.workload->invariant; }
 
-  invariants::Monitor& Attach(invariants::internal::Seats& seats) {
+  invariants::Monitor& Attach(invariants::Panel& seats) {
     seats_ = &seats;
-    monitor_ = std::ranges::find(seats.seats(), invariant(), &invariants::internal::Seats::Seat::name)->monitor.get();
+    monitor_ = std::ranges::find(seats.seats(), invariant(), &invariants::Panel::Seat::name)->monitor.get();
     TellMonitor(facts::kNobody,
                 facts::WorkloadChosen{plan_.workload.model, plan_.workload.consistency, plan_.workload.lease});
     return observer_;
@@ -217,7 +218,7 @@ class WorkloadDriver::State {
   std::unique_ptr<invariants::workloads::Generator> generator_;
   FirstChanges first_changes_;
   FinalCalls final_calls_;
-  invariants::internal::Seats* seats_ = nullptr;
+  invariants::Panel* seats_ = nullptr;
   invariants::Monitor* monitor_ = nullptr;
   invariants::internal::MonitorOf<Observer, facts::InCore, facts::DiskBetrayed, facts::Crashed> observer_{
       Observer{this}};
@@ -231,7 +232,7 @@ WorkloadDriver::WorkloadDriver(const sim::Plan& plan, const Options& options)
 WorkloadDriver::~WorkloadDriver() = default;
 
 std::string_view WorkloadDriver::invariant() const { return state_->invariant(); }
-invariants::Monitor& WorkloadDriver::Attach(invariants::internal::Seats& seats) { return state_->Attach(seats); }
+invariants::Monitor& WorkloadDriver::Attach(invariants::Panel& seats) { return state_->Attach(seats); }
 core::ClientCall WorkloadDriver::Next(const sim::RequestDraw& draw, std::uint32_t& server) {
   return state_->Next(draw, server);
 }

@@ -17,9 +17,7 @@
 
 namespace invariants {
 class Monitor;
-namespace internal {
-class Seats;
-}  // namespace internal
+class Panel;
 }  // namespace invariants
 
 namespace tools {
@@ -43,7 +41,7 @@ class WorkloadDriver {
 
   [[nodiscard]] std::string_view invariant() const;
   // The seats must have that invariant, and get the result as an observer.
-  invariants::Monitor& Attach(invariants::internal::Seats& seats);
+  invariants::Monitor& Attach(invariants::Panel& seats);
 
   // A client's next call. It may change the server, and whether the call is a probe.
   core::ClientCall Next(const sim::RequestDraw& draw, std::uint32_t& server);

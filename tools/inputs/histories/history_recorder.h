@@ -7,12 +7,10 @@
 // already stored are not recorded twice.
 #pragma once
 
-#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <map>
 #include <set>
-#include <type_traits>
 #include <utility>
 #include <variant>
 #include <vector>
@@ -88,57 +86,6 @@ class HistoryRecorder {
   consistency::ClientHistory clients_;
   std::vector<Asked> asked_;
   std::map<core::NodeId, Replica> replicas_;
-};
-
-// A panel that can also record a history. Recording is a run-time option, because each panel type instantiates the
-// whole run again.
-template <class Panel>
-class Recording : public Panel {
- public:
-  // Without a recorder nothing is recorded.
-  template <class... Args>
-  explicit Recording(HistoryRecorder* recorder, Args&&... args)
-      : Panel(std::forward<Args>(args)...), recorder_(recorder) {}
-  void OnTime(core::TrueTime now) {
-    if (recorder_ != nullptr) recorder_->At(now);
-    Panel::OnTime(now);
-  }
-  template <class Fact>
-  void OnFact(core::NodeId node, const Fact& fact) {
-    Record(node, fact);
-    Panel::OnFact(node, fact);
-  }
-  // See sim::Watcher.
-  static constexpr bool kVisitsOnce = requires { requires std::same_as<typename Panel::Visited, Panel>; };
-  using Visited = std::conditional_t<kVisitsOnce, Recording, void>;
-  template <class F>
-  void OnAlternative(core::NodeId node, std::size_t index, const F& f) {
-    if (recorder_ != nullptr) recorder_->On(node, f);
-    Panel::OnAlternative(node, index, f);
-  }
-  void OnEngineFact(core::NodeId node, const facts::Engine& fact) {
-    if (recorder_ != nullptr) recorder_->OnEngineFact(node, fact);
-    Panel::OnEngineFact(node, fact);
-  }
-  void AtEnd() {
-    if (recorder_ != nullptr) RecordEnd();
-    Panel::AtEnd();
-  }
-
- private:
-  template <class Fact>
-  void Record(core::NodeId node, const Fact& fact) {
-    if (recorder_ == nullptr) return;
-    core::Visit([&](const auto& f) { recorder_->On(node, f); }, fact);
-  }
-  void RecordEnd() {
-    for (std::uint32_t node = 0; node < Panel::logs().members(); ++node) {
-      if (!Panel::logs().IsMember(core::NodeId{node})) recorder_->Removed(core::NodeId{node});
-    }
-    recorder_->AtEnd();
-  }
-
-  HistoryRecorder* recorder_;
 };
 
 }  // namespace tools

@@ -53,7 +53,7 @@ void SelectFactRules(Setup& setup) {
   if (kinds.Has(kAnswered)) setup.Announces<facts::MemberAnswered>();
 }
 
-FactRules::FactRules(const Setup& setup, const Announcements& announcements, invariants::Panel<Node>& panel)
+FactRules::FactRules(const Setup& setup, const Announcements& announcements, invariants::Panel& panel)
     : plan_(*setup.plan.programs->facts),
       announcements_(announcements),
       panel_(panel),
@@ -67,8 +67,9 @@ FactRules::FactRules(const Setup& setup, const Announcements& announcements, inv
     if (fact_rules::JudgesAnnouncements(*seat.monitor))
       rules_.push_back({seat.name, seat.monitor.get(), invariants::HasTraits(seat.name, invariants::kOfHealedCore)});
   }
+  const facts::MembershipAdopted adopted{{}, fact_rules::MembershipOf(plan_)};
   for (std::uint32_t node = plan_.first; plan_.Covers(node); ++node)
-    panel.OnFact(core::NodeId{node}, facts::MembershipAdopted{{}, fact_rules::MembershipOf(plan_)});
+    panel.OnFact(core::NodeId{node}, core::kPlaceIn<facts::MembershipAdopted, Fact>, &adopted);
   if (!sim::programs::QuirksOf(setup.plan).forbids_resends) Tell(facts::kNobody, facts::ResendsAllowed{});
 }
 

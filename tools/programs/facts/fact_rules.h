@@ -12,7 +12,7 @@
 #include <string_view>
 #include <vector>
 
-#include "invariants/invariant.h"
+#include "invariants/panel.h"
 #include "sim/report.h"
 #include "tools/programs/facts/announcements.h"
 #include "tools/programs/node.h"
@@ -25,7 +25,7 @@ void SelectFactRules(Setup& setup);
 
 class FactRules {
  public:
-  FactRules(const Setup& setup, const Announcements& announcements, invariants::Panel<Node>& panel);
+  FactRules(const Setup& setup, const Announcements& announcements, invariants::Panel& panel);
 
   // Each of these two comes after the panel has had that fact.
   void OnFact(core::NodeId node, const Fact& fact);
@@ -60,7 +60,7 @@ class FactRules {
 
   const sim::programs::FactsPlan& plan_;
   const Announcements& announcements_;
-  invariants::Panel<Node>& panel_;
+  invariants::Panel& panel_;
   std::vector<Rule> rules_;
   std::vector<Member> members_;
   std::vector<std::uint32_t> healed_;

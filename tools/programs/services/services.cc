@@ -10,7 +10,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "protocols/core/params.h"
-#include "sim/engine/machine_node.h"
+#include "sim/engine/machines.h"
 #include "sim/faults/fault.h"
 #include "sim/model/physics.h"
 #include "tools/programs/services/call_facts.h"

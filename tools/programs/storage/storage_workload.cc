@@ -34,7 +34,7 @@ struct StorageCounter {
   invariants::Ruling On(core::NodeId node, const F& f, const invariants::LogViews& logs, core::TrueTime now) {
     tally->logs = &logs;
     tally->spans.On(node, f, logs);
-    if constexpr (core::AlternativeOf<F, TimedFact>) TimeFact(*tally->timer, node, f, logs, now);
+    if constexpr (core::AlternativeOf<F, SpanTimer::Fact>) tally->timer->On(node, f, logs.ledger().span(), now);
     return invariants::Ruling::Noted();
   }
   [[nodiscard]] static core::Fingerprint fingerprint() { return {}; }

@@ -103,6 +103,8 @@ class ProgramReader : LineReader {
       story().lines.push_back(std::move(notes_[note_]));
   }
 
+  static const core::Any& DetailOf(const sim::Entry& entry) { return std::any_cast<const core::Any&>(entry.detail); }
+
   void ReadEntry(const sim::Entry& entry) {
     using Of = sim::Entry::Kind;
     const Lane node = core::Number(entry.node), client = LaneOf(entry.request);
@@ -110,17 +112,17 @@ class ProgramReader : LineReader {
       open_[client] = {story().lines.size(), entry.request.sequence};
       Line& line = Add(Kind::kRequest, {client}, "requests " + entry.content);
       line.peer = node;
-      const auto& request = std::any_cast<const programs::Request&>(entry.detail);
+      const auto& request = DetailOf(entry).As<programs::Request>();
       DescribeRequest(request, line);
       if (!urls_.empty()) line.text = "requests " + urls_[request.key];
     } else if (entry.kind == Of::kReply && IsAwaited(entry.request)) {
-      ReadReply(client, std::any_cast<const programs::Reply&>(entry.detail));
+      ReadReply(client, DetailOf(entry).As<programs::Reply>());
     } else if (entry.kind == Of::kTimesOut && open_[client]) {
       AddResult(client, "times out").failed = true;
     } else if (entry.kind == Of::kGetsShutdownSignal) {
       Add(Kind::kOther, {node}, "gets " + (node < stop_signals_.size() ? stop_signals_[node] : "SIGTERM"));
     } else if (entry.kind == Of::kFact) {
-      ReadFact(node, std::any_cast<const programs::Fact&>(entry.detail), entry.content);
+      ReadFact(node, core::VariantOf<programs::Fact>(DetailOf(entry)), entry.content);
     } else if (entry.kind == Of::kOfMachine) {
       const auto& act = std::any_cast<const programs::Act&>(entry.detail);
       const bool concerns_clients = std::holds_alternative<acts::Sends>(act) ||

@@ -101,8 +101,12 @@ class ClusterCheck {
       const std::uint64_t index = in.Varint();
       if (in.ok && index < facts_.logged.size()) {
         const FactType& type = *facts_.logged[index];
-        const auto tell = [&](const void* fact) { Tell(node, step, type.tag, fact); };
-        if (type.read == nullptr || type.read(in.rest, core::NodeId{node}, views_, tell)) continue;
+        const auto tell = [&](const void* fact) {
+          if (const auto observe = invariants::LogViews::ObserverOf(type.tag))
+            observe(fact, views_, core::NodeId{node}, {});
+          Tell(node, step, type.tag, fact);
+        };
+        if (type.read == nullptr || type.read(in.rest, tell)) continue;
       }
       return absl::InvalidArgumentError(logs_.at(node).PathOf(step.end.start) + " has an invalid fact");
     }

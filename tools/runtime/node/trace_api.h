@@ -54,10 +54,9 @@ class TraceApi {
 
   void Start(std::uint64_t starts) { lags_ = starts > 1; }
 
-  template <class Fact>
-  void Observe(const Fact& fact) {
-    if (std::holds_alternative<facts::StoreEmptied>(fact)) spans_.clear();
-    if (const auto* span = std::get_if<facts::SpanStored>(&fact))
+  void Observe(const core::Any& fact) {
+    if (fact.If<facts::StoreEmptied>() != nullptr) spans_.clear();
+    if (const auto* span = fact.If<facts::SpanStored>())
       spans_.emplace(tracing::TraceId{span->trace.high, span->trace.low}, span->content);
   }
 

@@ -13,8 +13,10 @@
 #include "invariants/invariant.h"
 #include "invariants/span_ledger.h"
 #include "protocols/collector/tiers/topology.h"
+#include "tests/harness/typed.h"
 #include "tests/paths.h"
-#include "tools/binding/tallies/span_tally.h"
+#include "tools/binding/collector_checker.h"
+#include "tools/binding/tallies/tier_tally.h"
 
 namespace settled_spans_test {
 namespace {
@@ -47,9 +49,8 @@ collector::tiers::Topology TwoSamplers() {
 // Each span is a trace. Span 0 was lost, and the others are stored.
 struct SettledSpans : testing::Test {
   SettledSpans() {
-    panel.TallyTiers(&tiers);
-    panel.OnEngineFact(facts::kNobody, facts::BehindTiers{});
-    panel.OnEngineFact(kStore, facts::InCore{});
+    checker.OnEngineFact(facts::kNobody, facts::BehindTiers{});
+    checker.OnEngineFact(kStore, facts::InCore{});
     for (const core::NodeId node : {kSampler, kOtherSampler}) Tell(node, facts::CollectorStarted{0, kBackend, true});
     for (std::uint64_t span = 0; span < kSpans; ++span) {
       Emit(span, span);
@@ -58,10 +59,10 @@ struct SettledSpans : testing::Test {
     }
   }
 
-  void Tell(core::NodeId node, const Node::Fact& fact) { panel.OnFact(node, fact); }
+  void Tell(core::NodeId node, const Node::Fact& fact) { checker.OnFact(node, core::Any::In<Node::Fact>(fact)); }
   void Emit(std::uint64_t span, std::uint64_t trace) {
     Tell(kApplication, facts::SpanEmitted{Content(span), {0, trace}, 1, 0});
-    panel.OnEngineFact(kSampler, facts::SpanCarried{Content(span)});
+    checker.OnEngineFact(kSampler, facts::SpanCarried{Content(span)});
     Tell(kSampler, facts::SpanAccepted{Content(span), kBackend, true});
     Tell(kApplication, facts::SpanConfirmed{Content(span)});
   }
@@ -69,7 +70,7 @@ struct SettledSpans : testing::Test {
     Tell(kSampler, facts::SpanDiscarded{Content(span), kBackend, reason});
   }
   void Store(std::uint64_t span) {
-    panel.OnEngineFact(kStore, facts::SpanCarried{Content(span)});
+    checker.OnEngineFact(kStore, facts::SpanCarried{Content(span)});
     Tell(kStore, facts::SpanStored{Content(span), {0, span}, 1, 0});
     Tell(kStore, facts::SpanAcknowledged{Content(span)});
   }
@@ -87,7 +88,9 @@ struct SettledSpans : testing::Test {
 
   collector::tiers::Topology topology = TwoSamplers();
   tools::TierTally tiers{topology};
-  tools::Tally<invariants::Panel<Node>> panel{{invariants::TagOf<facts::DecisionsCached>()}, true};
+  tools::CollectorChecker checker{
+      harness::AnnouncerOf<Node>(true), {invariants::TagOf<facts::DecisionsCached>()}, {&tiers}};
+  invariants::Panel& panel = checker.panel();
 };
 
 TEST_F(SettledSpans, ShareOneRecordForEachOutcome) {
@@ -107,11 +110,11 @@ TEST_F(SettledSpans, ALateCopyCuresALossAndADuplicateCountsOnce) {
   Store(0);
   Emit(1, 1);
   Deliver(1);
-  panel.OnEngineFact(kStore, facts::Crashed{});
+  checker.OnEngineFact(kStore, facts::Crashed{});
   panel.AtEnd();
   EXPECT_EQ(panel.broken(), nullptr);
-  EXPECT_EQ(panel.Counts().duplicates, 1U);
-  EXPECT_EQ(panel.Counts().stored, kSpans);
+  EXPECT_EQ(checker.tally().Counts().duplicates, 1U);
+  EXPECT_EQ(checker.tally().Counts().stored, kSpans);
   const sim::TierCounts counts = tiers.Counts(ledger());
   EXPECT_EQ(counts.destinations[0].stored, kSpans);
   EXPECT_TRUE(counts.destinations[0].lost.empty());

@@ -13,11 +13,10 @@
 #include "tests/harness/workspace.h"
 #include "tools/bind.h"
 #include "tools/binding/witness/headers.h"
-#include "tools/conformance/run.h"
 #include "tools/reports/explaining/protocol_story.h"
 #include "tools/running/experiment.h"
 
-RUN_OF_PROGRAM(collector::NodeOf<collector::PlainBackend>);
+extern template const collector::CollectorType& collector::TypeOver<collector::PlainBackend>();
 
 namespace witness_test {
 namespace {
@@ -31,7 +30,7 @@ Traffic traffic_of_nodes;
 sim::Report PlayWithOtherTraffic(const tools::internal::CollectorsRun& prepared) {
   tools::internal::CollectorsRun run = prepared;
   run.traffic = traffic_of_nodes;
-  return tools::internal::PlayCollectors<collector::NodeOf<collector::PlainBackend>>(run);
+  return tools::internal::PlayCollectors(run);
 }
 
 sim::Report RunDeviating(tools::Experiment experiment, const Traffic& of_nodes,
@@ -40,7 +39,8 @@ sim::Report RunDeviating(tools::Experiment experiment, const Traffic& of_nodes,
   tools::Protocol protocol = *experiment.protocol;
   protocol.collect = [](const tools::Job& job) {
     return tools::internal::RunWithCollectors(
-        job, {tools::internal::kConfiguration<collector::PlainBackend>, PlayWithOtherTraffic});
+        job, {tools::internal::kConfiguration<collector::PlainBackend>, &collector::TypeOver<collector::PlainBackend>(),
+              PlayWithOtherTraffic});
   };
   experiment.protocol = &protocol;
   return tools::Run(experiment, {.seed = 1, .seeks_causes = false, .span_observer = observer}).value();

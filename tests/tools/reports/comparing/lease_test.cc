@@ -11,6 +11,7 @@
 #include "protocols/core/support/json.h"
 #include "protocols/core/text.h"
 #include "scenarios/format/file.h"
+#include "tests/harness/run_of_clients.h"
 #include "tests/harness/temporary_folder.h"
 #include "tests/tools/reports/comparing/lease_node.h"
 #include "tools/bind.h"
@@ -57,7 +58,7 @@ void MakeLeaseKnown() {
   protocol.parameters = internal::DescribeParameters<lease::Config>();
   protocol.check = internal::CheckConfig<lease::Config>;
   protocol.patience = [](const sim::Plan&) { return core::Duration(1); };
-  protocol.run = internal::RunClients<lease::Node>;
+  protocol.run = harness::RunOfClients<lease::Node>();
   AddToCatalog(std::move(protocol));
 }
 
