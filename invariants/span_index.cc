@@ -5,11 +5,10 @@
 #include <utility>
 
 #include "protocols/core/check.h"
+#include "protocols/core/prefetch.h"
 
 namespace invariants {
 namespace {
-
-constexpr std::uint32_t kGuesses = 1 << 16;
 
 std::uint64_t Scattered(std::uint64_t word) {
   const core::Product product = core::Multiply(word, 0x9E3779B97F4A7C15);
@@ -56,7 +55,7 @@ std::uint32_t Numbering::Find(const core::Fingerprint& key) const {
   if (core::Usually(size_ > 0 && Is(follower, key))) return last_ = follower;
   if (recent_.empty()) return last_ = follower = AddToSlots(key);
   std::uint32_t& recent = recent_[FirstSlotOf(key.high, kGuesses - 1)];
-  __builtin_prefetch(&SlotAt(FirstSlotOf(key.high, mask_)));
+  core::PrefetchLine(&SlotAt(FirstSlotOf(key.high, mask_)));
   const bool plausible = (recent & ~mask_) == SlotTagOf(key.high, mask_);
   follower = plausible && Is(recent & mask_, key) ? recent & mask_ : AddToSlots(key);
   recent = SlotTagOf(key.high, mask_) | follower;
@@ -73,16 +72,16 @@ std::uint32_t Numbering::AddAfter(std::uint32_t earlier, const core::Fingerprint
 void Numbering::Prefetch(const core::Fingerprint& key) const {
   if (size_ == 0) return;
   const std::uint32_t slot = FirstSlotOf(key.high, mask_);
-  __builtin_prefetch(&slots_[slot / kBlock][slot % kBlock]);
-  if (!recent_.empty()) __builtin_prefetch(&recent_[FirstSlotOf(key.high, kGuesses - 1)]);
+  core::PrefetchLine(&slots_[slot / kBlock][slot % kBlock]);
+  if (!recent_.empty()) core::PrefetchLine(&recent_[FirstSlotOf(key.high, kGuesses - 1)]);
 }
 
 void Numbering::PrefetchFound(const core::Fingerprint& key) const {
   const std::uint32_t number = (SlotAt(FirstSlotOf(key.high, mask_)) & mask_) - 1;
   if (number >= size_) return;
-  __builtin_prefetch(&highs_[number / kBlock][number % kBlock]);
-  __builtin_prefetch(&followers_[number % kGuesses]);
-  if (number >= halved_) __builtin_prefetch(&lows_[number / kBlock][number % kBlock]);
+  core::PrefetchLine(&highs_[number / kBlock][number % kBlock]);
+  core::PrefetchLine(&followers_[number % kGuesses]);
+  if (number >= halved_) core::PrefetchLine(&lows_[number / kBlock][number % kBlock]);
 }
 
 [[gnu::noinline]] std::uint32_t Numbering::AddToSlots(const core::Fingerprint& key) {
@@ -109,7 +108,7 @@ void Numbering::PrefetchFound(const core::Fingerprint& key) const {
   followers_.resize(std::min(mask_, kGuesses - 1) + 1);
   if (mask_ >= kGuesses - 1) recent_ = core::List<std::uint32_t>(kGuesses);
   for (std::uint32_t number = 0; number < size_; ++number) {
-    __builtin_prefetch(&SlotAt(FirstSlotOf(HighOf(std::min(number + 16, size_ - 1)), mask_)));
+    core::PrefetchLine(&SlotAt(FirstSlotOf(HighOf(std::min(number + 16, size_ - 1)), mask_)));
     const std::uint64_t high = HighOf(number);
     std::uint32_t slot = FirstSlotOf(high, mask_);
     while (SlotAt(slot) != 0) slot = (slot + 1) & mask_;
@@ -138,25 +137,22 @@ void SpanIndex::Select(core::NodeId application, const facts::SpanEmitted& f) {
 // `in_run_` is empty between calls.
 [[gnu::flatten]] void SpanIndex::Number(StoredRun& run) {
   run.words.clear();
-  run.has_repeats = false;
   in_run_.resize((spans_.size() + run.spans.size()) / 64 + 1);
+  std::uint64_t* const in_run = in_run_.data();
+  std::uint64_t repeats = 0;
   for (StoredRun::Span& span : run.spans) {
-    span.number = spans_.Add(span.fact->content);
-    std::uint64_t& word = in_run_[span.number / 64];
-    const std::uint64_t bit = std::uint64_t{1} << span.number % 64;
-    if (word == 0) run.words.emplace_back().index = span.number / 64;
-    run.has_repeats |= (word & bit) != 0;
+    const std::uint32_t number = span.number = spans_.Add(span.fact->content);
+    std::uint64_t& word = in_run[number / 64];
+    const std::uint64_t bit = std::uint64_t{1} << number % 64;
+    if (core::Rarely(word == 0)) run.words.emplace_back().index = number / 64;
+    repeats |= word & bit;
     word |= bit;
   }
+  run.has_repeats = repeats != 0;
   for (SpanSet::Word& word : run.words) word.bits = std::exchange(in_run_[word.index], 0);
   run.selected = &span_;
 }
 
-void SpanIndex::Prefetch(std::span<const facts::SpanCarried> spans) const {
-  if (spans_.size() < kWholeFingerprints) return;  // the tables are still in a cache
-  for (const facts::SpanCarried& span : spans) spans_.Prefetch(span.content);
-  for (const facts::SpanCarried& span : spans) spans_.PrefetchFound(span.content);
-}
 void SpanIndex::Prefetch(const facts::TraceId& trace) const { traces_.Prefetch(KeyOfTrace(trace)); }
 
 // A trace above the bound is possible too, since the distance is taken modulo 2^32.

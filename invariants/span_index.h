@@ -32,12 +32,15 @@ class Numbering {
 
   // Like Add, for a key that is probably new. Add will expect it after the number `earlier`.
   std::uint32_t AddAfter(std::uint32_t earlier, const core::Fingerprint& key);
+  // The number that Add expects after this one. It may be unknown.
+  [[nodiscard]] std::uint32_t FollowerOf(std::uint32_t number) const { return followers_[number % kGuesses]; }
   // These start to load the key's slot, and the key that this slot names.
   void Prefetch(const core::Fingerprint& key) const;
   void PrefetchFound(const core::Fingerprint& key) const;
 
  private:
   static constexpr std::uint32_t kBlock = 1 << 13;  // values
+  static constexpr std::uint32_t kGuesses = 1 << 16;
 
   std::uint32_t SlotAt(std::uint32_t slot) const { return slots_[slot / kBlock][slot % kBlock]; }
   std::uint32_t& SlotAt(std::uint32_t slot) { return slots_[slot / kBlock][slot % kBlock]; }
@@ -66,6 +69,8 @@ class SpanIndex {
 
   // The number of the span that the current fact names.
   std::uint32_t span() const { return span_; }
+  // A guess at the span that the next fact will name. Some fact must have named one.
+  [[nodiscard]] std::uint32_t LikelyNext() const { return spans_.FollowerOf(span_); }
   // The number of the trace, if the current fact is SpanEmitted, TraceDecided or TraceFinalized.
   std::uint32_t trace() const { return trace_; }
   std::uint32_t size() const { return spans_.size(); }
@@ -89,7 +94,12 @@ class SpanIndex {
   void Select(core::NodeId application, const facts::SpanEmitted& f);  // the span and its trace
   void Number(StoredRun& run);
   // These start to load the slots that Select will read.
-  void Prefetch(std::span<const facts::SpanCarried> spans) const;
+  template <class Span>
+  void Prefetch(std::span<const Span> spans) const {
+    if (spans_.size() < kWholeFingerprints) return;  // the tables are still in a cache
+    for (const Span& span : spans) spans_.Prefetch(span.content);
+    for (const Span& span : spans) spans_.PrefetchFound(span.content);
+  }
   void Prefetch(const core::Fingerprint& content) const { spans_.Prefetch(content); }
   void Prefetch(const facts::TraceId& trace) const;
   // These two describe the selected span.

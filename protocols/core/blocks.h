@@ -15,6 +15,7 @@
 #include <utility>
 
 #include "protocols/core/likely.h"
+#include "protocols/core/prefetch.h"
 #include "protocols/core/variants.h"
 
 namespace core {
@@ -22,7 +23,6 @@ namespace internal {
 
 inline constexpr std::size_t kSmallestBlock = 32;
 inline constexpr std::size_t kBlockClasses = 16;  // 32 B … 1 MiB; larger blocks are not pooled
-inline constexpr std::size_t kCacheLine = 64;
 
 // The free blocks of one size, as a stack of addresses. A list that is linked through the blocks would read each block
 // to find the next, and many of them left the cache long ago.
@@ -50,8 +50,8 @@ constexpr std::size_t BlockClass(std::size_t bytes) {
   if (Rarely(stack.top == stack.bottom)) return NewBlock(block_class);
   void* const block = *--stack.top;
   const char* const later = static_cast<const char*>(stack.top[-FreeStack::kAhead]);
-  __builtin_prefetch(later, 1);
-  if (block_class > 1) __builtin_prefetch(later + kCacheLine, 1);
+  PrefetchLine(later);
+  if (block_class > 1) PrefetchLine(later + kCacheLine);
   return block;
 }
 
@@ -74,16 +74,6 @@ template <class T>
 }
 
 }  // namespace internal
-
-// Starts to load the value's first three cache lines and its last.
-template <class T>
-void Prefetch(const T& value) {
-  const char* const bytes = reinterpret_cast<const char*>(&value);
-  __builtin_prefetch(bytes, 1);
-  if constexpr (sizeof(T) > internal::kCacheLine) __builtin_prefetch(bytes + internal::kCacheLine, 1);
-  if constexpr (sizeof(T) > 2 * internal::kCacheLine) __builtin_prefetch(bytes + 2 * internal::kCacheLine, 1);
-  __builtin_prefetch(bytes + sizeof(T) - 1, 1);
-}
 
 template <class T>
 struct PoolAllocator {

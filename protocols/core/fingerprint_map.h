@@ -18,6 +18,7 @@
 #include "protocols/core/fingerprint.h"
 #include "protocols/core/likely.h"
 #include "protocols/core/list.h"
+#include "protocols/core/prefetch.h"
 
 namespace core {
 
@@ -53,7 +54,7 @@ class FingerprintMap {
   V& operator[](const Fingerprint& key) { return *TryEmplace(key).first; }
   // Starts to load the key's slots. In a long run they are rarely in a cache.
   void Prefetch(const Fingerprint& key) const {
-    if (!groups_.empty()) __builtin_prefetch(&groups_[key.low & (groups_.size() - 1)]);
+    if (!groups_.empty()) PrefetchLine(&groups_[key.low & (groups_.size() - 1)]);
   }
   // Keeps the memory.
   void Clear() {

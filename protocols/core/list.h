@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "protocols/core/blocks.h"
+#include "protocols/core/prefetch.h"
 
 namespace core {
 
@@ -40,7 +41,7 @@ std::size_t EraseIf(Container& values, Predicate predicate) {
 // For a long list that grows at its end: starts to load the memory that later elements will take.
 template <class T>
 void PrefetchRoom(const List<T>& list) {
-  constexpr std::size_t kAhead = 1 + 3 * internal::kCacheLine / sizeof(T);
+  constexpr std::size_t kAhead = 1 + 3 * kCacheLine / sizeof(T);
   if (list.capacity() - list.size() > kAhead) Prefetch(list.data()[list.size() + kAhead]);
 }
 

@@ -39,15 +39,12 @@ struct SpanStore {
   core::FingerprintMap<tracing::Decision> decisions{};  // by trace
 
   template <class Announce>
-  Result Apply(const Command& command, Announce&& announce) {
+  [[gnu::flatten]] Result Apply(const Command& command, Announce&& announce) {
     if (tracing::HasDecisions(command)) {
       batches.push_back(command);
       return {tracing::KeepFirstDecisions(command, decisions), 0};
     }
-    constexpr std::size_t kMostInCache = 4096;
-    if (spans.size() > kMostInCache) {
-      for (const tracing::SpanSummary& span : command.spans()) spans.Prefetch(span.content);
-    }
+    for (const tracing::SpanSummary& span : command.spans()) spans.Prefetch(span.content);
     Result result{command, 0};
     const auto batch = static_cast<std::uint32_t>(batches.size());
     std::uint32_t position = 0;

@@ -7,6 +7,7 @@
 #include "google/protobuf/io/coded_stream.h"
 #include "google/protobuf/wire_format_lite.h"
 #include "protocols/core/check.h"
+#include "protocols/core/prefetch.h"
 #include "protocols/core/wire.h"
 #include "protocols/tracing/otlp.h"
 
@@ -232,7 +233,7 @@ struct SpanRef::Layout {
     summaries.reserve(spans.size());
     Padding padding;
     for (const SpanRef& span : spans) {
-      __builtin_prefetch(BytesOf(span).data());
+      core::PrefetchLine(BytesOf(span).data());
       if (const std::uint32_t filler = PlaceOf(span).padding; filler > 0) {
         if (padding.by_span.empty()) padding.by_span.resize(spans.size());
         padding.by_span[summaries.size()] = filler;
@@ -262,10 +263,10 @@ std::size_t SpanRef::envelope_size() const { return Layout::ResourceOf(*this).si
 
 void SpanRef::Prefetch() const {
   const std::string_view bytes = Layout::BytesOf(*this);
-  __builtin_prefetch(bytes.data());
-  __builtin_prefetch(bytes.data() + bytes.size());
-  __builtin_prefetch(summary_);
-  __builtin_prefetch(&summary_->valid);
+  core::PrefetchLine(bytes.data());
+  core::PrefetchLine(bytes.data() + bytes.size());
+  core::PrefetchLine(summary_);
+  core::PrefetchLine(&summary_->valid);
 }
 
 SpanOutline SpanRef::outline() const {

@@ -17,6 +17,7 @@
 
 #include "protocols/core/likely.h"
 #include "protocols/core/pool.h"
+#include "protocols/core/prefetch.h"
 #include "protocols/core/variants.h"
 
 namespace sim {

@@ -64,7 +64,7 @@ TEST(Pool, ABlockSpansNoMoreCacheLinesThanItNeeds) {
   for (std::size_t i = 0; i < 1000; ++i) {
     const std::size_t bytes = internal::kSmallestBlock << i % 5;
     const auto address = std::bit_cast<std::uintptr_t>(kept.emplace_back(bytes).data());
-    ASSERT_EQ(address % std::min(bytes, internal::kCacheLine), 0U) << bytes << " bytes";
+    ASSERT_EQ(address % std::min(bytes, kCacheLine), 0U) << bytes << " bytes";
   }
 }
 

@@ -9,6 +9,7 @@
 #include "protocols/collector/tiers/context.h"
 #include "protocols/collector/tiers/trace_map.h"
 #include "protocols/core/pool.h"
+#include "protocols/core/prefetch.h"
 
 namespace collector::inline shipped::tiers {
 
@@ -48,7 +49,7 @@ struct TraceBuffer {
         std::next(by_arrival.begin(), static_cast<std::ptrdiff_t>(std::min(kPrefetched, by_arrival.size())));
     for (auto at = by_arrival.begin(); at != end; ++at) traces.Prefetch(at->second);
     for (auto at = by_arrival.begin(); at != end; ++at)
-      __builtin_prefetch(traces.find(at->second)->second.spans.data());
+      core::PrefetchLine(traces.find(at->second)->second.spans.data());
     for (auto at = by_arrival.begin(); at != end; ++at) {
       for (const tracing::SpanRef& span : traces.find(at->second)->second.spans) span.Prefetch();
     }

@@ -10,6 +10,7 @@
 
 #include "protocols/core/check.h"
 #include "protocols/core/list.h"
+#include "protocols/core/prefetch.h"
 #include "protocols/tracing/span.h"
 
 namespace collector::inline shipped::tiers {
@@ -27,7 +28,7 @@ class TraceMap {
   auto end() { return entries_.end(); }
 
   void Prefetch(tracing::TraceId key) const {
-    __builtin_prefetch(slots_.data() + (empty() ? 0 : Wrapped(HashOf(key))));
+    core::PrefetchLine(slots_.data() + (empty() ? 0 : Wrapped(HashOf(key))));
   }
   bool contains(tracing::TraceId key) const { return find(key) != end(); }
   auto find(tracing::TraceId key) const { return begin() + IndexOf(key); }

@@ -12,6 +12,7 @@
 #include <cstdint>
 
 #include "protocols/core/list.h"
+#include "protocols/core/prefetch.h"
 #include "sim/engine/event.h"
 
 namespace sim {
@@ -88,7 +89,7 @@ class HeapQueue {
   void PrefetchChildren(std::size_t first_sibling) const {
     const std::size_t first = first_sibling * kArity + 1;
     if (first + kArity * kArity > events_.size()) return;
-    for (std::size_t i = 0; i < kArity * kArity; i += 2) __builtin_prefetch(&events_[first + i]);
+    for (std::size_t i = 0; i < kArity * kArity; i += 2) core::PrefetchLine(&events_[first + i]);
   }
 
   core::List<Event> events_;

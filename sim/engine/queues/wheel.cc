@@ -5,6 +5,8 @@
 #include <numeric>
 #include <utility>
 
+#include "protocols/core/prefetch.h"
+
 namespace sim {
 namespace {
 
@@ -163,7 +165,7 @@ void WheelQueue::DealOut(std::uint32_t list) {
   for (; list != kNone; list = FreeBlock(list)) {
     const std::uint32_t count = counts_[list];
     if (const std::uint32_t next = next_[list]; next != kNone) {
-      for (std::size_t i = 0; i < kBlockSize; i += 2) __builtin_prefetch(&blocks_[next].events[i]);
+      for (std::size_t i = 0; i < kBlockSize; i += 2) core::PrefetchLine(&blocks_[next].events[i]);
     }
     for (std::uint32_t i = 0; i < count; ++i) {
       const Event event = blocks_[list].events[i];  // placing it may move all blocks

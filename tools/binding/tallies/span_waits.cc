@@ -7,6 +7,7 @@
 
 #include "invariants/span_ledger.h"
 #include "protocols/core/check.h"
+#include "protocols/core/prefetch.h"
 
 namespace tools {
 
@@ -29,6 +30,16 @@ SpanWaits::Leg* SpanWaits::WayOf(std::uint32_t span) {
   Block& block = blocks_[places_[span / kSpansOfBlock]];
   const std::size_t bit = span % kSpansOfBlock;
   return ((block.open >> bit) & 1U) == 0 ? nullptr : &block.legs[bit * legs_of_way_];
+}
+
+// That of the current span. A trace waits for seconds in a sampler, so the next span's way has left the cache.
+SpanWaits::Leg* SpanWaits::CurrentWay(const Index& index) {
+  if (const Leg* const next = WayOf(index.LikelyNext())) {
+    core::PrefetchLine(next);
+    core::PrefetchLine(&next[legs_of_way_ / 2]);
+    core::PrefetchLine(&next[legs_of_way_ - 1].held_until);
+  }
+  return WayOf(index.span());
 }
 
 void SpanWaits::Release(std::uint32_t sent) {
@@ -71,7 +82,7 @@ void SpanWaits::On(core::NodeId node, const facts::SpanEmitted& f, const Index& 
 // A tier may refuse the span, or lose it before its answer. So a later copy replaces the first until its sender is
 // done.
 void SpanWaits::On(core::NodeId node, const facts::SpanAccepted& f, const Index& index, core::TrueTime now) {
-  Leg* const way = WayOf(index.span());
+  Leg* const way = CurrentWay(index);
   const std::uint32_t level = LevelOf(node);
   if (way == nullptr || level == 0 || (f.destinations & destination_) == 0) return;
   for (std::uint32_t later = level + 1; later < legs_of_way_; ++later) {
@@ -124,7 +135,7 @@ void SpanWaits::Decide(core::NodeId node, const facts::TraceId& trace, const Ind
 }
 
 void SpanWaits::Leave(core::NodeId node, const Index& index, core::TrueTime now) {
-  Leg* const way = WayOf(index.span());
+  Leg* const way = CurrentWay(index);
   if (way == nullptr || last_caller_ != core::Number(node) || last_ended_ != now) return;
   Leg& leg = way[LevelOf(node)];
   if (leg.node == kNone || leg.sent != kNone) return;

@@ -65,6 +65,7 @@ class SpanWaits final : public sim::ExportObserver {
 
   [[nodiscard]] std::uint32_t LevelOf(core::NodeId node) const;
   Leg* WayOf(std::uint32_t span);
+  Leg* CurrentWay(const Index& index);
   void Decide(core::NodeId node, const facts::TraceId& trace, const Index& index, core::TrueTime now);
   void Leave(core::NodeId node, const Index& index, core::TrueTime now);
   void SumIfComplete(std::uint32_t span);

@@ -63,6 +63,7 @@ class TierRepeats {
   template <class F>
   static void ForEachSpan(const tracing::Batch& batch, const Moment& moment, F f) {
     const invariants::SpanIndex& index = moment.panel.logs().ledger().index();
+    index.Prefetch(batch.spans());
     for (const tracing::SpanSummary& span : batch.spans()) {
       if (const std::uint32_t number = index.Find(span.content); number != invariants::Numbering::kNone)
         f(number, span.content);
