@@ -5,6 +5,7 @@
 #include <map>
 #include <set>
 #include <span>
+#include <utility>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -108,9 +109,9 @@ std::string PlainPath(std::string_view path) {
   return plain.ends_with('.') ? plain.substr(0, plain.size() - 1) : plain;
 }
 
-std::string BlockOf(const std::string& path) {
+std::string_view BlockOf(std::string_view path) {
   const std::size_t dot = path.rfind('.');
-  return dot == std::string::npos ? "" : path.substr(0, dot);
+  return path.substr(0, dot == std::string_view::npos ? 0 : dot);
 }
 
 std::size_t DepthOf(const std::string& path) { return static_cast<std::size_t>(std::ranges::count(path, '.')); }
@@ -150,8 +151,10 @@ struct Offer {
   std::string text;     // for "did you mean"; a field of the block itself is in quotes
   Described meaning{};  // as the user would type it, with its description
   Form form = Form::kUnknown;
-  bool is_own = false;  // a field of the block itself, or a parameter of its fault
+  bool is_own = false;          // a field of the block itself, or a parameter of its fault
+  bool is_off_subject = false;  // it is offered only for its own name
 };
+using Offers = std::vector<const Offer*>;
 
 Described MeaningOf(const FieldEntry& entry, const std::string& name) {
   const bool is_block = entry.field->message_type() != nullptr;
@@ -167,14 +170,14 @@ bool IsOfPrograms(const std::string& path) {
 
 // The fields of the block count most, then those below it, and shallow ones more than deep ones. A guess of
 // several words seldom means a whole block.
-void OfferFields(const std::string& block, std::string_view guess, std::vector<Offer>& offers) {
+void OfferFields(const std::string& block, bool has_several_words, std::vector<Offer>& offers) {
   std::set<const FieldDescriptor*> offered;
   for (const FieldEntry& entry : AllFields()) {
-    const std::string name(entry.field->name()), around = BlockOf(entry.path);
+    const std::string name(entry.field->name()), around(BlockOf(entry.path));
     const bool is_own = around == block, is_below = entry.path.starts_with(block + ".");
     if (!offered.insert(entry.field).second && !is_own && !is_below) continue;
     int bonus = is_own ? kOwn : (is_below ? kBelow : 0) - kPerLevel * static_cast<int>(DepthOf(entry.path));
-    if (entry.field->message_type() != nullptr && guess.find('_') != std::string_view::npos) bonus -= kOwn;
+    if (entry.field->message_type() != nullptr && has_several_words) bonus -= kOwn;
     const bool is_foreign = !block.empty() && !entry.path.starts_with(block.substr(0, block.find('.')));
     offers.push_back({{name, entry.description, around, bonus, !is_own, is_foreign && DepthOf(entry.path) > 1},
                       is_own ? "\"" + name + "\"" : entry.path,
@@ -231,20 +234,28 @@ void OfferConfig(const faultline::scenarios::Scenario& scenario, std::vector<Off
   }
 }
 
-std::vector<Offer> OffersIn(const Message& message, const std::string& block, std::string_view guess) {
-  if (!IsOfScenario(*message.GetDescriptor(), block)) return {};
-  std::vector<Offer> offers = ParametersOf(message, guess);
-  OfferFields(block, guess, offers);
+// The fields and the kinds of faults. They are many, and each wrong name of a block needs the same. The result is valid
+// until the next call.
+const std::vector<Offer>& GeneralOffers(const std::string& block, bool has_several_words) {
+  constexpr std::size_t kMostKept = 32;
+  thread_local std::map<std::pair<std::string, bool>, std::vector<Offer>> known;
+  if (known.size() > kMostKept) known.clear();
+  std::vector<Offer>& offers = known[{block, has_several_words}];
+  if (!offers.empty()) return offers;
+  OfferFields(block, has_several_words, offers);
   OfferFaults(block, offers);
+  if (BlockOf(block) != "cluster") return offers;
   // A part of the cluster names the subject: "size" in `cluster.disk` is not the size of a span.
-  if (BlockOf(block) == "cluster") {
-    const std::string subject = block.substr(block.find('.'));
-    std::erase_if(offers, [&](const Offer& offer) {
-      const Described whole{offer.text + " " + offer.candidate.description};
-      return offer.candidate.is_remote && offer.candidate.name != guess &&
-             ClosestInMeaning(subject, {whole}, 1).empty();
-    });
+  const std::string subject = block.substr(block.find('.'));
+  for (Offer& offer : offers) {
+    const std::vector<Described> whole{{offer.text + " " + offer.candidate.description}};
+    offer.is_off_subject = offer.candidate.is_remote && ClosestInMeaning(subject, whole, 1).empty();
   }
+  return offers;
+}
+
+std::vector<Offer> OffersOfProtocol(const Message& message, const std::string& block, std::string_view guess) {
+  std::vector<Offer> offers;
   if (const auto* scenario = dynamic_cast<const faultline::scenarios::Scenario*>(&message))
     OfferConfig(*scenario, offers);
   if (block != "cluster") return offers;
@@ -267,24 +278,35 @@ std::vector<Offer> OffersIn(const Message& message, const std::string& block, st
   return offers;
 }
 
-std::vector<Offer> Closest(std::string_view name, const std::vector<Offer>& offers, std::size_t most) {
-  std::vector<Described> candidates(offers.size());
-  std::ranges::transform(offers, candidates.begin(), &Offer::candidate);
+void AddAll(const std::vector<Offer>& more, Offers& offers) {
+  for (const Offer& offer : more) offers.push_back(&offer);
+}
+
+std::vector<Offer> Closest(std::string_view name, const Offers& offers, std::size_t most) {
+  std::vector<const Described*> candidates;
+  candidates.reserve(offers.size());
+  for (const Offer* offer : offers) candidates.push_back(&offer->candidate);
   std::vector<Offer> closest;
-  for (const std::size_t place : ClosestInMeaning(name, candidates, most)) closest.push_back(offers[place]);
+  for (const std::size_t place : ClosestInMeaning(name, candidates, most)) closest.push_back(*offers[place]);
   return closest;
+}
+std::vector<Offer> Closest(std::string_view name, const std::vector<Offer>& offers, std::size_t most) {
+  Offers all;
+  AddAll(offers, all);
+  return Closest(name, all, most);
 }
 
 // A name of the block itself that takes such a value comes first, even if only its description resembles the guess.
 // A name in an inner block that is spelled like the guess is likelier still.
-std::vector<Offer> ChooseAmong(const std::vector<Offer>& offers, const std::string& block, std::string_view name,
-                               Form form) {
+std::vector<Offer> ChooseAmong(const Offers& offers, const std::string& block, std::string_view name, Form form) {
   constexpr std::size_t kMostOffered = 3;
-  std::vector<Offer> fitting, own;
-  for (const Offer& offer : offers) {
+  Offers fitting;
+  std::vector<Offer> own;
+  for (const Offer* const one : offers) {
+    const Offer& offer = *one;
     if (form != Form::kUnknown && offer.form != Form::kUnknown && offer.form != form && offer.candidate.name != name)
       continue;
-    fitting.push_back(offer);
+    fitting.push_back(one);
     if (offer.is_own && offer.form == form && form != Form::kUnknown && form != Form::kBlock)
       own.emplace_back(offer).candidate.is_at_hand = true;
   }
@@ -302,6 +324,18 @@ std::vector<Offer> ChooseAmong(const std::vector<Offer>& offers, const std::stri
   return meant.empty() ? Closest(name, offers, kMostOffered) : meant;
 }
 
+std::vector<Offer> ChooseIn(const Message& message, const std::string& block, std::string_view name, Form form) {
+  if (!IsOfScenario(*message.GetDescriptor(), block)) return {};
+  const std::vector<Offer> of_fault = ParametersOf(message, name), of_protocol = OffersOfProtocol(message, block, name);
+  Offers offers;
+  AddAll(of_fault, offers);
+  for (const Offer& offer : GeneralOffers(block, name.find('_') != std::string_view::npos)) {
+    if (!offer.is_off_subject || offer.candidate.name == name) offers.push_back(&offer);
+  }
+  AddAll(of_protocol, offers);
+  return ChooseAmong(offers, block, name, form);
+}
+
 // The first field of an unknown block shows which block is meant: `collectors { queue_size: 5 }`. Of the blocks that
 // have it, those are offered whose descriptions resemble the guess. Empty: an offer so far has that field itself.
 std::vector<Offer> ByInnerField(const std::vector<Offer>& meant, const std::string& block, std::string_view name,
@@ -310,7 +344,7 @@ std::vector<Offer> ByInnerField(const std::vector<Offer>& meant, const std::stri
   std::vector<Offer> offers;
   for (const FieldEntry& entry : AllFields()) {
     if (entry.field->name() != inner || !entry.path.starts_with(block)) continue;
-    const std::string around = BlockOf(entry.path);
+    const std::string around(BlockOf(entry.path));
     const auto is_its_block = [&](const Offer& offer) {
       return offer.is_own ? around == (block.empty() ? "" : block + ".") + offer.candidate.name : offer.text == around;
     };
@@ -331,7 +365,7 @@ std::vector<Offer> SeekMeant(const Message& message, const std::string& block, s
       std::ranges::any_of(AllFields(), [name](const FieldEntry& entry) { return entry.field->name() == name; });
   std::vector<Offer> meant;
   if (is_field || !IsTypo(name, nearest)) {
-    meant = ChooseAmong(OffersIn(message, block, name), block, name, FormOf(value));
+    meant = ChooseIn(message, block, name, FormOf(value));
     const bool is_block = value.starts_with('{') && !is_field && IsOfScenario(*message.GetDescriptor(), block);
     std::vector<Offer> inner = is_block ? ByInnerField(meant, block, name, value.substr(1)) : std::vector<Offer>{};
     if (!inner.empty()) meant = std::move(inner);
@@ -367,8 +401,8 @@ std::string ExampleOf(const std::string& path) {
   std::string text, closing;
   bool has_requirement = false;
   for (const FieldEntry& entry : AllFields()) {
-    const bool is_required =
-        entry.path != path && entry.description.starts_with("required") && path.starts_with(BlockOf(entry.path) + ".");
+    const bool is_required = entry.path != path && entry.description.starts_with("required") &&
+                             path.starts_with(std::string(BlockOf(entry.path)) + ".");
     has_requirement = has_requirement || is_required;
     if (path.starts_with(entry.path + ".")) {
       absl::StrAppend(&text, entry.field->name(), " { ");

@@ -220,6 +220,14 @@ bool IsQualifier(const std::string& stem) {
 
 std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
                                           std::size_t most) {
+  std::vector<const Described*> all;
+  all.reserve(candidates.size());
+  for (const Described& candidate : candidates) all.push_back(&candidate);
+  return ClosestInMeaning(guess, all, most);
+}
+
+std::vector<std::size_t> ClosestInMeaning(std::string_view guess, std::span<const Described* const> candidates,
+                                          std::size_t most) {
   constexpr int kMostBehind = 20;
   if (guess.size() > meaning::kLongestGuess) return {};
   thread_local meaning::StemCache stems;
@@ -235,7 +243,7 @@ std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vec
   if (words.empty()) return {};
   std::vector<std::pair<int, std::size_t>> ranked;
   for (std::size_t place = 0; place < candidates.size(); ++place) {
-    const int points = meaning::PointsOf(words, candidates[place], stems);
+    const int points = meaning::PointsOf(words, *candidates[place], stems);
     if (points > 0) ranked.emplace_back(-points, place);
   }
   std::ranges::sort(ranked);

@@ -5,6 +5,7 @@
 #pragma once
 
 #include <cstddef>
+#include <span>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -23,6 +24,8 @@ struct Described {
 
 // The places of at most `most` candidates that match, the best first. Those far behind the best are left out.
 std::vector<std::size_t> ClosestInMeaning(std::string_view guess, const std::vector<Described>& candidates,
+                                          std::size_t most);
+std::vector<std::size_t> ClosestInMeaning(std::string_view guess, std::span<const Described* const> candidates,
                                           std::size_t most);
 
 // Whether the two are spelled so alike that their meaning does not matter.
