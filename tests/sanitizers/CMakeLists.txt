@@ -83,7 +83,7 @@ foreach(target readers_test programs_test runtime_test raft_binding faultline_in
     target_compile_options(${target} PRIVATE -fno-sanitize=fuzzer-no-link)
   endif()
 endforeach()
-foreach(group commands parsing text sizing pictures)
+foreach(group commands parsing reports explaining)
   set_property(SOURCE ${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx TARGET_DIRECTORY faultline_tools
     APPEND PROPERTY COMPILE_OPTIONS -fno-sanitize=fuzzer-no-link)
 endforeach()

@@ -22,6 +22,10 @@ target_compile_options(faultline_bindings PRIVATE $<$<CONFIG:Release>:-O1>)
 if(CMAKE_CXX_COMPILER_ID STREQUAL GNU AND NOT FAULTLINE_PROFILE)
   # The messages of violations give a rule a large stack frame, which must not keep it out of its only caller.
   target_compile_options(faultline_invariants PRIVATE --param=large-stack-frame=4000)
+  # The engine reads fields back soon after it has written them. A load of two fields at once must wait for both stores.
+  foreach(part core sim invariants)
+    target_compile_options(faultline_${part} PRIVATE -fno-tree-slp-vectorize)
+  endforeach()
   foreach(part protocols sim consistency)
     # as much inlining as without unity
     target_compile_options(faultline_${part} PRIVATE --param=inline-unit-growth=100)
@@ -59,12 +63,12 @@ function(faultline_precompile name)
   endforeach()
 endfunction()
 
-# Compiled one by one, most sources spend their time on headers that all of them share.
+# Compiled one by one, most sources spend their time on headers that all of them share. Each group pays about 7 s for
+# those, and none should take much more than a minute.
 if(FAULTLINE_UNITY)
   foreach(part core protocols consistency invariants scenarios)
-    set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 33)
+    set_target_properties(faultline_${part} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 66)
   endforeach()
-  set_target_properties(faultline_consistency PROPERTIES UNITY_BUILD_BATCH_SIZE 20)  # no group should take over 30 s
   faultline_precompile(tools_header FOR tools main HEADERS tools/running/experiment.h scenarios/format/seed_file.h
     invariants/invariant.h sim/faults/fault.h <absl/strings/str_cat.h> <absl/strings/str_join.h> <absl/strings/str_split.h>
     <condition_variable> <filesystem> <fstream> <mutex> <thread>)
@@ -74,24 +78,23 @@ if(FAULTLINE_UNITY)
   set_target_properties(faultline_sim faultline_tools faultline_bindings PROPERTIES UNITY_BUILD ON UNITY_BUILD_MODE GROUP)
   # The whole way of an event lies in one group, so that the compiler can inline it.
   foreach(source ${SIM} ${PROJECT_BINARY_DIR}/fault_table.cc)
-    set(group observers)
+    set(group rest)
     if(source MATCHES "/sim/(engine|model)/.*$")
       set(group engine)
-    elseif(source MATCHES "/sim/faults/.*$|/fault_table.cc$")
-      set(group faults)
     endif()
     set_source_files_properties(${source} PROPERTIES UNITY_GROUP ${group})
   endforeach()
   # A folder is compiled as one group, unless a later pattern here matches. A small group would parse the same headers
   # again. A change of a command must not compile CLI11 again.
   set(GROUPS
+    "^(reports|sizing)/" reports
+    "^(programs|properties)/" programs
     "running/|findings/[^/]*$" running
     "reports/(comparing|explaining)/|programs/story/" explaining
     "shrinking/|fuzzing/|programs/entry" shrinking
-    "programs/(collectors|runners|storage)/" clients
-    "programs/(wire|s3)/" services
+    "programs/(collectors|runners|storage|wire|s3)/" clients
     "support/|inputs/histories/|binding/|running/fact_logs/" base
-    "binding/(witness/|tallies/(span|tier)_|[a-z_]*checker)" spans
+    "inputs/traces/|binding/(witness/|tallies/(span|tier)_|[a-z_]*checker)" spans
     "commands/(command_line|pages)" parsing)
   foreach(source ${TOOLS})
     cmake_path(GET source PARENT_PATH folder)
@@ -110,13 +113,14 @@ if(FAULTLINE_UNITY)
   set_source_files_properties(tools/sizing/backlog.cc tools/sizing/gauges.cc tools/sizing/trial_run.cc PROPERTIES
     UNITY_GROUP base)
   # These execute once per command. The option goes to a group's file, since a source with options leaves its group.
-  foreach(group commands parsing text collector_config sizing pictures explaining shrinking)
+  foreach(group commands parsing collector_config reports explaining shrinking)
     set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
       PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-Og>)
   endforeach()
   # These see every span. They need -O2, at which GCC 12 crashes on the precompiled header.
-  foreach(group traces spans)
-    set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_${group}_cxx.cxx
-      PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
-  endforeach()
+  set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_tools/unity_spans_cxx.cxx
+    PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2> SKIP_PRECOMPILE_HEADERS ON)
+  # A fifth of a run of Raft under clients is its own code.
+  set_source_files_properties(${PROJECT_BINARY_DIR}/unity/faultline_bindings/unity_consensus_cxx.cxx
+    PROPERTIES COMPILE_OPTIONS $<$<CONFIG:Release>:-O2>)
 endif()

@@ -72,19 +72,19 @@ std::size_t KeysIn(const History& history) {
 // The cells of one table row. They are padded once all rows are known.
 using Cells = std::vector<std::string>;
 
-constexpr std::size_t kLongestText = 60;  // of an operation, whose value may be a list of thousands
+constexpr std::size_t kLongestOperation = 60;  // of an operation, whose value may be a list of thousands
 
 Cells CellsOf(const History& history, const Operation& operation) {
   const bool ended = operation.outcome != Outcome::kUnknown;
   return {"line " + std::to_string(operation.line), "process " + std::to_string(operation.process),
           Shortened(scenarios::Printable(consistency::Text(history, operation)),
-                    operation.steps > 1 ? 2 * kLongestText : kLongestText),
+                    operation.steps > 1 ? 2 * kLongestOperation : kLongestOperation),
           std::to_string(operation.called) + ".." + (ended ? std::to_string(operation.returned) : ""),
           operation.replica < 0 ? "" : "replica " + std::to_string(operation.replica)};
 }
 
 Cells CellsOf(const History& history, const Audit& audit) {
-  return {"line " + std::to_string(audit.line), "audit", Shortened(KeyAndValue(history, audit), kLongestText),
+  return {"line " + std::to_string(audit.line), "audit", Shortened(KeyAndValue(history, audit), kLongestOperation),
           std::to_string(audit.at), "replica " + std::to_string(audit.replica)};
 }
 
