@@ -6,7 +6,7 @@ endfunction()
 
 faultline_stored_test(files try.sh ${PROJECT_BINARY_DIR})
 faultline_stored_test(installation installation.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
-faultline_stored_test(headers headers.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR})
+faultline_stored_test(headers headers.sh ${PROJECT_SOURCE_DIR} ${PROJECT_BINARY_DIR} ${FAULTLINE_HEAP_OPTIONS})
 faultline_stored_test(negative negative.sh)
 faultline_suite(slow)
 
