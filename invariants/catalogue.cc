@@ -33,10 +33,8 @@ Registrar::Registrar(Invariant invariant) {
 const std::vector<Invariant>& Catalogue() { return All(); }
 
 const Invariant* Find(std::string_view name) {
-  for (const Invariant& invariant : All()) {
-    if (invariant.name == name) return &invariant;
-  }
-  return nullptr;
+  const auto at = std::ranges::lower_bound(All(), name, {}, &Invariant::name);
+  return at != All().end() && at->name == name ? &*at : nullptr;
 }
 
 bool HasTraits(std::string_view name, Traits traits) {

@@ -27,6 +27,7 @@
 // `kTraits` tells the tools how to treat an invariant (traits.h).
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <memory>
 #include <optional>
@@ -386,6 +387,7 @@ class MonitorOf final : public Monitor {
   static bool Handle(Monitor& monitor, core::NodeId node, const void* fact, const LogViews& logs, core::TrueTime now) {
     auto& self = static_cast<MonitorOf&>(monitor);
     Ruling ruling = self.Judge(node, *static_cast<const F*>(fact), logs, now);
+    self.NoteAlarm(logs);
     return self.CountAndClear(ruling);
   }
   template <class F>
@@ -396,6 +398,7 @@ class MonitorOf final : public Monitor {
       if (const std::optional<std::uint32_t> checks =
               static_cast<MonitorOf&>(monitor).rule_.TakeWhole(node, run, logs)) {
         monitor.judged += *checks;
+        static_cast<MonitorOf&>(monitor).NoteAlarm(logs);
         return false;
       }
     }
@@ -407,6 +410,9 @@ class MonitorOf final : public Monitor {
       is_broken = true;
     }
     return is_broken;
+  }
+  void NoteAlarm([[maybe_unused]] const LogViews& logs) const {
+    if constexpr (HasAlarm<Rule>) logs.next_alarm = std::min(logs.next_alarm, rule_.alarm);
   }
   template <class F>
   Ruling Judge(core::NodeId node, const F& f, [[maybe_unused]] const LogViews& logs,

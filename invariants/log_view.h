@@ -160,6 +160,9 @@ class LogViews {
   [[nodiscard]] bool TakesRuns() const;
   void Number(StoredRun& run);
 
+  // No alarm of a monitor is due before this time. Each handler of a monitor with an alarm may lower it.
+  mutable core::TrueTime next_alarm = core::TrueTime::min();
+
   // For a run that does not ask whether children are stamped before their parents.
   void IgnoreStamps() { pairs_stamps_ = false; }
 

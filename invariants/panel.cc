@@ -262,6 +262,12 @@ void Panel::PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&
   }
 }
 
+core::TrueTime Panel::FindNextAlarm() {
+  logs_.next_alarm = core::TrueTime::max();
+  for (const Alarm& alarm : alarms_) logs_.next_alarm = std::min(logs_.next_alarm, *alarm.at);
+  return logs_.next_alarm;
+}
+
 // A violated invariant has nothing more to report.
 void Panel::OnHealth(const facts::Health& health) {
   for (const Alarm& alarm : alarms_) {
@@ -336,6 +342,7 @@ void Panel::NoteBroken(std::size_t seat, core::NodeId node) {
   }
   broken_ = seat;
   broken_at_ = node;
+  logs_.next_alarm = core::TrueTime::min();
   const Breach breach{seats_[seat].name};
   for (const Listener& listener : breach_listeners_) listener.handler(*listener.monitor, node, &breach, logs_, now_);
 }

@@ -96,11 +96,9 @@ class Panel {
   // Calls `f(name, monitor)` with each monitor as AtEnd would leave it.
   void PreviewEnd(absl::FunctionRef<void(const std::string&, const Monitor&)> f) const;
 
-  [[nodiscard]] bool IsAlarmDue() const {
-    bool is_due = false;
-    for (const Alarm& alarm : alarms_) is_due |= *alarm.at <= now_;
-    return is_due;
-  }
+  // Before this time, no alarm is due and `broken` has not changed since FindNextAlarm. Any fact may lower it.
+  [[nodiscard]] const core::TrueTime& next_look() const { return logs_.next_alarm; }
+  core::TrueTime FindNextAlarm();
   // Tells the invariants whose alarm is due.
   void OnHealth(const facts::Health& health);
   // Turns off the alarms of all other invariants.

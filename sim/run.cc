@@ -338,11 +338,10 @@ class RunLoop {
   // Runs at least one step: up to event number `last`, or until the violation that counts changes. False: the plan has
   // ended.
   bool StepTo(std::uint64_t last) {
-    core::CheckContext& context = core::ThisThreadsCheckContext();
     const std::string* const before = checker_.broken().name;
+    const World::Limit limit{last, checker_.next_look(), core::ThisThreadsCheckContext().event};
     do {
-      if (!world_.Step(checker_)) return false;
-      context.event = world_.events();
+      if (!world_.StepTo(limit, checker_)) return false;
       if (core::Rarely(world_.HasNewLapse())) {
         for (const Exclusion& lapsed : world_.Lapsed()) checker_.Withdraw(lapsed);
       }

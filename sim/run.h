@@ -50,7 +50,9 @@ class Checker : public Observer {
   virtual void Prepare(const Plan& plan) = 0;
   // The run has broken the assumption under which this fact was promised.
   virtual void Withdraw(const Exclusion& lapsed) = 0;
-  // After each event: tells the monitors whose alarm is due. Returns `broken().name`.
+  // An event before this time needs no EndEvent. The reference stays valid, and each fact may change its value.
+  [[nodiscard]] virtual const core::TrueTime& next_look() const = 0;
+  // After an event: tells the monitors whose alarm is due. Returns `broken().name`.
   virtual const std::string* EndEvent(const World& world) = 0;
   virtual void JudgeEnd() = 0;
 

@@ -2,6 +2,7 @@
 //
 // Collectors count a span under a summary from its birth, whatever becomes of its bytes. So where a witness decodes the
 // bytes, only its comparisons count as checks.
+#include <optional>
 #include <utility>
 
 #include "invariants/invariant.h"
@@ -44,6 +45,13 @@ struct SpanIntegrity {
     if (emitted == 0) return Ruling::Broken(node, " stored a span that nobody emitted");
     if (emitted == ChecksumOfIds(f)) return Ruling::Fine(has_witness ? 0 : 1);
     return Ruling::Broken(node, " stored a span whose ids differ from those it was emitted with");
+  }
+  [[nodiscard]] std::optional<std::uint32_t> TakeWhole(core::NodeId /*node*/, const StoredRun& run,
+                                                       const LogViews& /*logs*/) const {
+    for (const auto& [fact, span] : run.spans) {
+      if (span >= checksums.size() || checksums[span] != ChecksumOfIds(*fact)) return std::nullopt;
+    }
+    return has_witness ? 0 : run.size();
   }
   Ruling On(core::NodeId node, const facts::SpanDecoded& f) {
     has_witness = true;

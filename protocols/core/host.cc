@@ -7,25 +7,6 @@
 namespace core {
 namespace {
 
-// Passes the effects to `take` and clears the list. Most lists of a step are empty.
-template <class T, class Take>
-[[gnu::always_inline]] inline void TakeAll(List<T>& list, Take take) {
-  if (list.empty()) return;
-  take(std::span<T>(list));
-  list.clear();
-}
-
-[[gnu::cold, gnu::noinline]] void Mutate(Effects& effects, const Mutation& mutation) {
-  EraseIf(effects.written,
-          [&](const Any& record) { return static_cast<int>(record.place()) == mutation.forget_record; });
-  List<Effects::Sent> sent;
-  for (Effects::Sent& one : effects.sent) {
-    const bool is_early = static_cast<int>(one.message.place()) == mutation.early_message;
-    (is_early ? effects.sent_unsynced : sent).push_back(std::move(one));
-  }
-  effects.sent.swap(sent);
-}
-
 // Joins each broadcast to consecutive nodes into one message. Returns the number of messages that it has removed.
 [[gnu::noinline]] std::size_t JoinBroadcasts(List<Effects::Sent>& sent) {
   auto last = sent.begin();
@@ -54,54 +35,29 @@ bool Host::holds_nothing() const {
          std::ranges::all_of(files, [](const File& file) { return file.pending.empty(); });
 }
 
-inline void Host::Append(Any&& record) {
-  if (Rarely(record.type().is_checkpoint)) checkpoint = written_;
-  journal.push_back(std::move(record));
-  ++written_;
-}
-
-inline void Host::Hold(List<Effects::Sent>& sent) {
-  constexpr std::size_t kFewestToJoin = 16;
-  if (Rarely(sent.size() >= kFewestToJoin)) repeats_ += JoinBroadcasts(sent);
-  held_messages_.Add(sent, written_);
-}
-
-void Host::Commit(Effects& effects, Sink& sink, const Mutation& mutation, bool wait) {
-  if (Rarely(mutation.any())) Mutate(effects, mutation);
-  const bool has_written = !effects.written.empty();
-  TakeAll(effects.written, [&](std::span<Any> records) {
-    for (Any& record : records) Append(std::move(record));
-  });
-  TakeAll(effects.timers, [&](auto changes) { sink.ChangeTimers(changes); });
-  TakeAll(effects.sent_unsynced, [&](auto messages) { sink.Send(messages); });
-  if (synced == written_ || !wait) {
-    TakeAll(effects.announced, [&](auto facts) { sink.Announce(facts); });
-    TakeAll(effects.filed, [&](auto outputs) { Submit(outputs, sink); });
-    TakeAll(effects.sent, [&](auto messages) { sink.Send(messages); });
-    TakeAll(effects.replied, [&](auto replies) { sink.Reply(replies); });
-  } else {
-    held_facts_.Add(effects.announced, written_);
-    held_for_files_.Add(effects.filed, written_);
-    Hold(effects.sent);
-    held_replies_.Add(effects.replied, written_);
+void Host::Mutate(Effects& effects, const Mutation& mutation) {
+  EraseIf(effects.written,
+          [&](const Any& record) { return static_cast<int>(record.place()) == mutation.forget_record; });
+  List<Effects::Sent> sent;
+  for (Effects::Sent& one : effects.sent) {
+    const bool is_early = static_cast<int>(one.message.place()) == mutation.early_message;
+    (is_early ? effects.sent_unsynced : sent).push_back(std::move(one));
   }
-  if (has_written) sink.WantSync();
+  effects.sent.swap(sent);
+}
+
+void Host::Hold(Effects& effects) {
+  constexpr std::size_t kFewestToJoin = 16;
+  held_facts_.Add(effects.announced, written_);
+  held_for_files_.Add(effects.filed, written_);
+  if (Rarely(effects.sent.size() >= kFewestToJoin)) repeats_ += JoinBroadcasts(effects.sent);
+  held_messages_.Add(effects.sent, written_);
+  held_replies_.Add(effects.replied, written_);
 }
 
 void Host::Append(Effects& effects, std::size_t count) {
   CHECK(count <= effects.written.size());
   for (std::size_t i = 0; i < count; ++i) Append(std::move(effects.written[i]));
-}
-
-void Host::Synced(std::uint64_t count, Sink& sink) {
-  CHECK(count >= synced);
-  CHECK(count <= written_);
-  synced = count;
-  held_facts_.Release(synced, [&](auto facts) { sink.Announce(facts); });
-  held_for_files_.Release(synced, [&](auto outputs) { Submit(outputs, sink); });
-  held_messages_.Release(synced,
-                         [&](auto messages) { repeats_ == 0 ? sink.Send(messages) : SendRepeated(messages, sink); });
-  held_replies_.Release(synced, [&](auto replies) { sink.Reply(replies); });
 }
 
 void Host::SendRepeated(std::span<Effects::Sent> messages, Sink& sink) {

@@ -8,6 +8,7 @@
 // numbers, so code that counts records can ignore checkpoints.
 #pragma once
 
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <memory>
@@ -15,6 +16,7 @@
 #include <span>
 #include <utility>
 
+#include "protocols/core/check.h"
 #include "protocols/core/erased/any_node.h"
 #include "protocols/core/erased/effects.h"
 #include "protocols/core/likely.h"
@@ -124,11 +126,14 @@ struct Host {
   std::uint64_t written() const { return written_; }
 
   // Takes the effects of one step. `wait` is false only in a configuration that does not wait for the disk.
-  void Commit(Effects& effects, Sink& sink, const Mutation& mutation, bool wait);
+  // With the sink's own type, the compiler can inline it here and in Synced.
+  template <std::derived_from<Sink> OwnSink>
+  void Commit(Effects& effects, OwnSink& sink, const Mutation& mutation, bool wait);
   // A power failure within a step: only `count` of its records are written, and its other effects are lost.
   void Append(Effects& effects, std::size_t count);
   // The first `count` records have reached stable storage. That releases facts, then messages, then replies.
-  void Synced(std::uint64_t count, Sink& sink);
+  template <std::derived_from<Sink> OwnSink>
+  void Synced(std::uint64_t count, OwnSink& sink);
 
   // Drops the records that a checkpoint among the first `durable` replaces. Those must really be on stable storage.
   // Returns the total number of dropped records.
@@ -158,8 +163,20 @@ struct Host {
   void Recover();
 
  private:
-  void Append(Any&& record);
-  void Hold(List<Effects::Sent>& sent);
+  // Passes the effects to `take` and clears the list. Most lists of a step are empty.
+  template <class T, class Take>
+  [[gnu::always_inline]] static void TakeAll(List<T>& list, Take take) {
+    if (list.empty()) return;
+    take(std::span<T>(list));
+    list.clear();
+  }
+  [[gnu::cold]] static void Mutate(Effects& effects, const Mutation& mutation);
+  void Append(Any&& record) {
+    if (Rarely(record.type().is_checkpoint)) checkpoint = written_;
+    journal.push_back(std::move(record));
+    ++written_;
+  }
+  void Hold(Effects& effects);
   void SendRepeated(std::span<Effects::Sent> messages, Sink& sink);
   void Submit(std::span<Effects::FileOutput> outputs, Sink& sink);
   void FindCheckpoint();
@@ -171,5 +188,37 @@ struct Host {
   Held<Effects::Replied> held_replies_;
   Held<Effects::FileOutput> held_for_files_;
 };
+
+template <std::derived_from<Host::Sink> OwnSink>
+[[gnu::always_inline]] inline void Host::Commit(Effects& effects, OwnSink& sink, const Mutation& mutation, bool wait) {
+  if (Rarely(mutation.any())) Mutate(effects, mutation);
+  const bool has_written = !effects.written.empty();
+  TakeAll(effects.written, [&](std::span<Any> records) {
+    for (Any& record : records) Append(std::move(record));
+  });
+  TakeAll(effects.timers, [&](auto changes) { sink.ChangeTimers(changes); });
+  TakeAll(effects.sent_unsynced, [&](auto messages) { sink.Send(messages); });
+  if (synced == written_ || !wait) {
+    TakeAll(effects.announced, [&](auto facts) { sink.Announce(facts); });
+    TakeAll(effects.filed, [&](auto outputs) { Submit(outputs, sink); });
+    TakeAll(effects.sent, [&](auto messages) { sink.Send(messages); });
+    TakeAll(effects.replied, [&](auto replies) { sink.Reply(replies); });
+  } else {
+    Hold(effects);
+  }
+  if (has_written) sink.WantSync();
+}
+
+template <std::derived_from<Host::Sink> OwnSink>
+void Host::Synced(std::uint64_t count, OwnSink& sink) {
+  CHECK(count >= synced);
+  CHECK(count <= written_);
+  synced = count;
+  held_facts_.Release(synced, [&](auto facts) { sink.Announce(facts); });
+  held_for_files_.Release(synced, [&](auto outputs) { Submit(outputs, sink); });
+  held_messages_.Release(synced,
+                         [&](auto messages) { repeats_ == 0 ? sink.Send(messages) : SendRepeated(messages, sink); });
+  held_replies_.Release(synced, [&](auto replies) { sink.Reply(replies); });
+}
 
 }  // namespace core

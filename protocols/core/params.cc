@@ -142,7 +142,7 @@ std::optional<std::string> InUnit(std::uint64_t value, const Unit& unit) {
     text += static_cast<char>('0' + static_cast<int>(rest / unit.size));
     rest %= unit.size;
   }
-  return text + std::string(unit.name);
+  return std::move(text.append(unit.name));
 }
 
 // "90s" or "1m30s". The units must descend, so that a mistyped range such as "1ms 10ms" is not read as a sum.

@@ -320,10 +320,10 @@ std::optional<LagReport> Engine::behind() const {
 void Engine::LookWhoCanServe() {
   changed_at_ = physics_.now;
   const Network& network = physics_.network;
-  const std::vector<std::uint32_t> undisturbed = health_.MembersThatCanServe(physics_);
+  const core::List<std::uint32_t> undisturbed = health_.MembersThatCanServe(physics_);
   if (!health_.LinkedMajority(physics_, undisturbed, network.endpoints()).empty())
     return callers_.service.Disturbed(true, physics_.now);
-  const std::vector<std::uint32_t> majority = health_.LinkedMajority(physics_, undisturbed, physics_.members);
+  const core::List<std::uint32_t> majority = health_.LinkedMajority(physics_, undisturbed, physics_.members);
   std::vector<std::uint32_t> cut_off;
   for (std::uint32_t client = physics_.members; !majority.empty() && client < network.endpoints(); ++client) {
     const auto linked = [&](std::uint32_t node) { return network.Linked(node, client); };

@@ -214,6 +214,7 @@ class Engine {
   // Those of Plan::provisional whose assumption the run has broken so far.
   [[nodiscard]] std::vector<Exclusion> Lapsed() const;
   // Whether that list may have grown since the last call.
+  [[nodiscard]] bool MayHaveNewLapse() const { return physics_.network.has_new_long_wait() || has_new_lapse_; }
   bool HasNewLapse() {
     return physics_.network.TakeNewLongWait() || (core::Rarely(has_new_lapse_) && std::exchange(has_new_lapse_, false));
   }
@@ -402,7 +403,7 @@ class Engine {
   std::optional<CauseRecorder> causes_;  // only if requested
   Triggers triggers_;                    // the triggers that fault windows wait for
   Digest digest_;
-  bool sends_plainly_ = true;  // false: an observer needs every packet
+  bool sends_plainly_ = physics_.network.has_plain_link();  // false too if an observer needs every packet
 
  private:
   friend class NodeProbes;

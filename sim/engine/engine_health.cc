@@ -8,6 +8,7 @@ namespace sim {
 
 facts::Health Engine::HealthOfMembers() const {
   facts::Health health;
+  health.healthy.reserve(physics_.members);
   for (const std::uint32_t node : health_.HealthyMembers(physics_)) health.healthy.push_back(core::NodeId{node});
   health.since = std::max(changed_at_, aftermath_until_);
   if (BrokenForSpread() == nullptr)

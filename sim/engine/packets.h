@@ -28,12 +28,9 @@ class Packets {
     return IsBroadcast(message) ? 2 * copies_.next() + 1 : 2 * singles_.next();
   }
 
-  std::uint32_t Put(std::uint32_t from, std::uint32_t number, core::Any&& message) {
-    if (!IsBroadcast(message)) return 2 * singles_.Emplace(from, number, std::move(message));
-    if (last_ == kNone || !contents_[last_].message.IsSameBroadcast(message))
-      last_ = contents_.Put({0, std::move(message)});
-    ++contents_[last_].copies;
-    return 2 * copies_.Put({from, number, last_}) + 1;
+  [[gnu::always_inline]] std::uint32_t Put(std::uint32_t from, std::uint32_t number, core::Any&& message) {
+    if (IsBroadcast(message)) return PutShared(from, number, std::move(message));
+    return 2 * singles_.Emplace(from, number, std::move(message));
   }
 
   Packet operator[](std::uint32_t slot) const {
@@ -84,6 +81,12 @@ class Packets {
     return {copy.from, copy.number, contents_[copy.content].message};
   }
 
+  [[gnu::noinline]] std::uint32_t PutShared(std::uint32_t from, std::uint32_t number, core::Any&& message) {
+    if (last_ == kNone || !contents_[last_].message.IsSameBroadcast(message))
+      last_ = contents_.Put({0, std::move(message)});
+    ++contents_[last_].copies;
+    return 2 * copies_.Put({from, number, last_}) + 1;
+  }
   core::Any TakeSingle(std::uint32_t single) {
     core::Any message = std::move(singles_[single].message);
     singles_.FreePlain(single);

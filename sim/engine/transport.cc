@@ -13,31 +13,14 @@ const core::PacketType& Transport::TypeOf(EventKind kind, const core::Any& conte
   return kind == kRequest ? type_->clients.request : type_->clients.reply;
 }
 
-bool Transport::Send(Route route, core::Any&& content, Physics& physics, core::Tape& chooser, Carry carry) {
-  const auto [kind, from, to] = route;
-  const bool crosses = between_regions && physics.network.region(from) != physics.network.region(to) &&
-                       std::min(from, to) < physics.first_application();
-  const bool measures = crosses || between_members || physics.network.needs_sizes();
-  const std::uint64_t size = measures ? Measure(route, content, physics.network) : 0;
-  const Fate fate = physics.network.Send(from, to, physics.now, chooser, physics.effects, size);
-  if (fate.copies == 0) return fate.is_unlucky;
-  if (crosses) *between_regions += size;
-  if (core::Rarely(fate.headers != HeaderDamage::kNone) && kind == kMessage) {
-    if (const auto headers = type_->messages[content.place()].headers) {
-      const auto [traceparent, tracestate] = headers(content.value());
-      DamageHeaders(fate.headers, *traceparent, *tracestate);
-    }
-  }
-  if (fate.copies > 1 || fate.flips[0] > 0) {
-    SendAltered(route, fate, content, physics, chooser, carry);
-  } else {
-    carry(fate.delay[0], fate.number, std::move(content));
-  }
-  return fate.is_unlucky;
+bool Transport::CrossesRegions(const Route& route, const Physics& physics) {
+  return physics.network.region(route.from) != physics.network.region(route.to) &&
+         std::min(route.from, route.to) < physics.first_application();
 }
 
 // Counts the packet if it is between members. Returns its size with the IP and TCP headers, if anything needs it.
-std::uint64_t Transport::Measure(Route route, const core::Any& content, const Network& network) {
+[[gnu::noinline]] std::uint64_t Transport::Measure(const Route& route, const core::Any& content,
+                                                   const Network& network) {
   constexpr std::uint64_t kHeaders = 40;
   const bool is_counted = between_members && network.ClassOf(route.from, route.to) == LinkClass::kPeer;
   if (!is_counted && !between_regions && !network.needs_sizes()) return 0;
@@ -72,8 +55,14 @@ core::Any Transport::Read(EventKind kind) const {
 // For a packet that is duplicated or damaged. If it is damaged, this serialises each copy, flips its bits and verifies
 // its checksum. If the damage ever passes the checksum, the damaged content is delivered. A rejected frame is counted
 // here, since nothing else can happen to it in flight.
-void Transport::SendAltered(Route route, const Fate& fate, const core::Any& content, Physics& physics,
-                            core::Chooser& chooser, Carry carry) {
+[[gnu::noinline]] void Transport::SendAltered(const Route& route, const Fate& fate, core::Any& content,
+                                              Physics& physics, core::Chooser& chooser, Carry carry) {
+  if (fate.headers != HeaderDamage::kNone && route.kind == kMessage) {
+    if (const auto headers = type_->messages[content.place()].headers) {
+      const auto [traceparent, tracestate] = headers(content.value());
+      DamageHeaders(fate.headers, *traceparent, *tracestate);
+    }
+  }
   for (std::uint32_t left = fate.copies; left > 0; --left) {
     const std::uint32_t copy = left - 1;
     if ((fate.flips[0] | fate.flips[1]) == 0) {

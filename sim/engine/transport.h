@@ -8,10 +8,12 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <utility>
 
 #include "absl/functional/function_ref.h"
 #include "protocols/core/chooser.h"
 #include "protocols/core/erased/node_type.h"
+#include "protocols/core/likely.h"
 #include "protocols/core/types.h"
 #include "sim/engine/packets.h"
 #include "sim/engine/scheduler.h"
@@ -35,6 +37,7 @@ class Transport {
     EventKind kind;
     std::uint32_t from;
     std::uint32_t to;
+    core::RequestId id{};  // not of a message
   };
   using Carry = absl::FunctionRef<void(core::Duration delay, std::uint32_t number, core::Any&& content)>;
 
@@ -56,14 +59,35 @@ class Transport {
   std::size_t size() const { return messages.size() + requests.size() + replies.size(); }
   const core::PacketType& TypeOf(EventKind kind, const core::Any& content) const;
 
-  // Calls `carry` for each copy that its receiver will accept. Returns Fate::is_unlucky.
-  bool Send(Route route, core::Any&& content, Physics& physics, core::Tape& chooser, Carry carry);
+  // Calls `carry`, as a Carry, for each copy that its receiver will accept. Returns Fate::is_unlucky.
+  template <class F>
+  [[gnu::always_inline]] bool Send(const Route& route, core::Any&& content, Physics& physics, core::Tape& chooser,
+                                   F carry) {
+    const bool crosses = core::Rarely(between_regions.has_value()) && CrossesRegions(route, physics);
+    const bool measures = crosses || between_members || physics.network.needs_sizes();
+    const std::uint64_t size = measures ? Measure(route, content, physics.network) : 0;
+    const Fate fate = physics.network.Send(route.from, route.to, physics.now, chooser, physics.effects, size);
+    if (fate.copies == 0) return fate.is_unlucky;
+    if (crosses) *between_regions += size;
+    if (core::Rarely(fate.copies > 1 || fate.flips[0] > 0 || fate.headers != HeaderDamage::kNone)) {
+      SendAltered(route, fate, content, physics, chooser, carry);
+    } else {
+      carry(fate.delay[0], fate.number, std::move(content));
+    }
+    return fate.is_unlucky;
+  }
+  // Stores one copy, and returns its slot.
+  [[gnu::always_inline]] std::uint32_t Put(const Route& route, std::uint32_t number, core::Any&& content) {
+    if (route.kind == kMessage) return messages.Put(route.from, number, std::move(content));
+    return (route.kind == kRequest ? requests : replies).Put({route.id, route.from, number, std::move(content)});
+  }
 
  private:
-  std::uint64_t Measure(Route route, const core::Any& content, const Network& network);
+  static bool CrossesRegions(const Route& route, const Physics& physics);
+  std::uint64_t Measure(const Route& route, const core::Any& content, const Network& network);
   void Write(EventKind kind, const core::Any& content);
   core::Any Read(EventKind kind) const;
-  void SendAltered(Route route, const Fate& fate, const core::Any& content, Physics& physics, core::Chooser& chooser,
+  void SendAltered(const Route& route, const Fate& fate, core::Any& content, Physics& physics, core::Chooser& chooser,
                    Carry carry);
 
   const core::NodeType* type_;

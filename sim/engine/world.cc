@@ -229,15 +229,20 @@ void World::RescheduleTimers(std::uint32_t node) {
 
 // --- sending ---------------------------------------------------------------------------
 
-void World::Send(Transport::Route route, std::uint32_t about, core::Any&& content, Put put) {
+[[gnu::always_inline]] inline void World::SendInline(const Transport::Route& route, std::uint32_t about,
+                                                     core::Any&& content) {
   if (causes_) RecordSend(route.from, route.to, transport_.TypeOf(route.kind, content).text, content);
-  const auto carry = [&](core::Duration delay, std::uint32_t number, core::Any&& copy) {
-    const std::uint32_t slot = put(number, std::move(copy));
+  const auto carry = [&](core::Duration delay, std::uint32_t number, core::Any && copy) __attribute__((always_inline)) {
+    const std::uint32_t slot = transport_.Put(route, number, std::move(copy));
     if (causes_) RecordCopy(route.kind, slot, physics_.now + delay);
     Push(scheduler_.Align(physics_.now + delay), route.kind, slot, about);
   };
   if (transport_.Send(route, std::move(content), physics_, chooser_, carry)) NoteLoss(route.from, route.to);
   NoteMishap(route.from, route.to);
+}
+
+[[gnu::noinline]] void World::Send(const Transport::Route& route, std::uint32_t about, core::Any&& content) {
+  SendInline(route, about, std::move(content));
 }
 
 [[gnu::noinline]] void World::PostOnAnyLink(std::uint32_t from, std::uint32_t to, core::Any&& message) {
@@ -249,12 +254,11 @@ void World::Send(Transport::Route route, std::uint32_t about, core::Any&& conten
         type().export_timeout(core::NodeId{from}, core::NodeId{to}, message, type(), nodes_.config.value());
     if (timeout) physics_.network.NextIsAwaited(*timeout);
   }
-  Send({kMessage, from, to}, to, std::move(message), [this, from](std::uint32_t number, core::Any&& content) {
-    return transport_.messages.Put(from, number, std::move(content));
-  });
+  SendInline({kMessage, from, to}, to, std::move(message));
 }
 
 [[gnu::always_inline]] inline void World::PostOnLink(std::uint32_t from, std::uint32_t to, core::Any&& message) {
+  if (!sends_plainly_) return PostOnAnyLink(from, to, std::move(message));
   const Network::Flight flight = SendPlainly(from, to, kMessage, transport_.messages.SlotFor(message), to);
   if (flight.outcome == Network::Flight::Outcome::kArrives) [[likely]] {
     transport_.messages.Put(from, flight.number, std::move(message));
@@ -406,6 +410,11 @@ inline void World::TellManifest(core::NodeId to, const core::Any& message) {
 }
 
 bool World::Step(Observer& observer) {
+  std::uint64_t reached = 0;
+  return StepTo({0, physics_.now, reached}, observer);
+}
+
+[[gnu::noinline]] bool World::StepTo(const Limit& limit, Observer& observer) {
   observer_ = &observer;
   for (Event& event = popped_; scheduler_.TryPop(event);) {
     if (event.at > end_) [[unlikely]] {
@@ -419,7 +428,10 @@ bool World::Step(Observer& observer) {
     if (core::Rarely(physics_.draining > 0)) FinishIfDrained(event.to, *this);
     if (core::Rarely(has_machines())) UpdateMachines();
     Count(event);
-    return true;
+    limit.reached = events();
+    if (core::Rarely(events() >= limit.event) || core::Rarely(physics_.now >= limit.time) ||
+        core::Rarely(MayHaveNewLapse()) || core::Rarely(!cut_short_.empty()))
+      return true;
   }
   physics_.now = core::TrueTime{core::Duration{end_}};
   observer.OnTime(physics_.now);

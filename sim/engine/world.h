@@ -52,6 +52,13 @@ class World : public Engine, private NodeControl {
   void Start(Observer& observer);
   // Runs the next event. False: no event remains before the end of the plan.
   bool Step(Observer& observer);
+  // Like Step, but goes on until the limit is reached, the run is cut short, or HasNewLapse would be true.
+  struct Limit {
+    std::uint64_t event;
+    const core::TrueTime& time;  // the observer may change it
+    std::uint64_t& reached;      // gets the number of each event
+  };
+  bool StepTo(const Limit& limit, Observer& observer);
   // After the last step: gives the run the phase that PhaseAfter returned.
   void SettleLonger(const SettlePhase& next, Observer& observer);
   // When Step finds no event: true if the run continues with another closing phase.
@@ -164,8 +171,8 @@ class World : public Engine, private NodeControl {
   bool carries_query() const { return carried_ && carried_->is_query; }
   // `put(number, content)` stores each copy that will arrive and returns its slot. `about` is the node or client that
   // the event concerns.
-  using Put = absl::FunctionRef<std::uint32_t(std::uint32_t number, core::Any&& content)>;
-  void Send(Transport::Route route, std::uint32_t about, core::Any&& content, Put put);
+  void Send(const Transport::Route& route, std::uint32_t about, core::Any&& content);
+  void SendInline(const Transport::Route& route, std::uint32_t about, core::Any&& content);
   // Whether this event's packet gets through its link now. If not, the packet is dropped or scheduled again.
   bool ComesThrough(const Event& event, std::uint32_t from, std::uint32_t to) {
     return (from != to && !physics_.network.watches_arrivals()) || PassesChecks(event, from, to);
@@ -194,7 +201,7 @@ class World : public Engine, private NodeControl {
   void PostReply(std::uint32_t from, core::RequestId to, core::Any&& reply);
   bool Answer(const Event& event);
   void AnnounceReturned(core::RequestId id, std::uint32_t from, const core::Any& reply);
-  void SendOfClient(Transport::Route route, std::uint32_t about, core::RequestId id, core::Any&& content);
+  void SendOfClient(const Transport::Route& route, std::uint32_t about, core::Any&& content);
 
   Nodes nodes_;
   Observer* observer_ = nullptr;  // of the current call

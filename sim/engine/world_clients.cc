@@ -45,18 +45,15 @@ void World::AnnounceInvoked(core::RequestId id, std::uint32_t to, const core::An
   observer_->OnEngineFact(EndpointOf(id.client), *invoked);
 }
 
-void World::SendOfClient(Transport::Route route, std::uint32_t about, core::RequestId id, core::Any&& content) {
-  Slab<Transport::ClientPacket>& slab = route.kind == kRequest ? transport_.requests : transport_.replies;
-  const auto put = [&](std::uint32_t number, core::Any&& copy) {
-    return slab.Put({id, route.from, number, std::move(copy)});
-  };
-  carried_ = core::Exchange{.sequence = id.sequence, .is_answer = route.kind == kReply};
+void World::SendOfClient(const Transport::Route& route, std::uint32_t about, core::Any&& content) {
+  carried_ = core::Exchange{.sequence = route.id.sequence, .is_answer = route.kind == kReply};
   if (route.kind == kReply) waits_.Sent(*carried_, route.from, route.to, physics_);
-  const Network::Flight flight = SendPlainly(route.from, route.to, route.kind, slab.next(), about);
+  const std::uint32_t slot = (route.kind == kRequest ? transport_.requests : transport_.replies).next();
+  const Network::Flight flight = SendPlainly(route.from, route.to, route.kind, slot, about);
   if (flight.outcome == Network::Flight::Outcome::kArrives) {
-    put(flight.number, std::move(content));
+    transport_.Put(route, flight.number, std::move(content));
   } else if (flight.outcome == Network::Flight::Outcome::kUndecided) {
-    Send(route, about, std::move(content), put);
+    Send(route, about, std::move(content));
   }
   carried_.reset();
 }
@@ -64,7 +61,7 @@ void World::SendOfClient(Transport::Route route, std::uint32_t about, core::Requ
 void World::PostRequest(core::RequestId id, std::uint32_t to, core::Any&& request) {
   const std::uint32_t from = ClientEndpoint(core::Number(id.client));
   const auto own = has_machines() ? nodes_.machines->MachineOf(id.client) : std::nullopt;
-  if (!own) return SendOfClient({kRequest, from, to}, to, id, std::move(request));
+  if (!own) return SendOfClient({kRequest, from, to, id}, to, std::move(request));
   if (causes_) RecordSend(from, *own, type().clients.request.text, request);
   HandOver(kRequest, transport_.requests.Put({id, from, kOnNoLink, std::move(request)}), *own);
 }
@@ -107,7 +104,7 @@ void World::PostReply(std::uint32_t from, core::RequestId to, core::Any&& reply)
   const std::uint32_t client = core::Number(to.client);
   if (client >= clients_.size()) return;
   if (!has_machines() || !nodes_.machines->MachineOf(to.client))
-    return SendOfClient({kReply, from, ClientEndpoint(client)}, client, to, std::move(reply));
+    return SendOfClient({kReply, from, ClientEndpoint(client), to}, client, std::move(reply));
   if (causes_) RecordSend(from, ClientEndpoint(client), type().clients.reply.text, reply);
   const std::uint32_t server = nodes_.machines->ServerOf(reply);
   HandOver(kReply, transport_.replies.Put({to, server, kOnNoLink, std::move(reply)}), client);

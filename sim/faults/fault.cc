@@ -281,9 +281,9 @@ std::optional<std::string_view> PlaceOf(const FaultKind& kind, const std::vector
 
 std::optional<core::Parameter> SettingOf(const FaultKind& kind, const std::vector<core::Parameter>& params) {
   for (const FaultParameter& parameter : kind.parameters) {
+    if (parameter.form != Form::kSetting) continue;
     const std::string text(TextOf(parameter, params));
     const std::size_t equals = text.find('=');
-    if (parameter.form != Form::kSetting) continue;
     return equals == std::string::npos ? core::Parameter{}
                                        : core::Parameter{text.substr(0, equals), text.substr(equals + 1)};
   }

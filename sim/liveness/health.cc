@@ -54,13 +54,13 @@ void Health::NoteDisturbances(const Physics& physics, const ActiveFault* cause) 
 
 void Health::NoteCore(const std::vector<std::uint32_t>& core) {
   is_settling_ = true;
-  core_ = core;
+  core_.assign(core.begin(), core.end());
 }
 
 // After the storm, the invariant `progress` takes over.
-std::vector<std::uint32_t> Health::MembersThatCanServe(const Physics& physics) const {
+core::List<std::uint32_t> Health::MembersThatCanServe(const Physics& physics) const {
   if (is_settling_ || physics.network.endpoints() > kMostEndpoints) return {};
-  std::vector<std::uint32_t> whole;
+  core::List<std::uint32_t> whole;
   whole.reserve(physics.members);
   for (std::uint32_t node = 0; node < physics.network.nodes(); ++node) {
     const Process& process = physics.processes[node];
@@ -75,10 +75,11 @@ std::vector<std::uint32_t> Health::MembersThatCanServe(const Physics& physics) c
 
 // A member that is half alive can hold the others up without any bug, for example as a leader that loses most packets.
 // So members count as healthy only while every other member is down, paused or cut off from them in both directions.
-std::vector<std::uint32_t> Health::HealthyMembers(const Physics& physics) const {
+core::List<std::uint32_t> Health::HealthyMembers(const Physics& physics) const {
   if (is_settling_) return core_;
   if (has_fault_without_victim_ || !physics.HasSoundQuorum()) return {};
-  std::vector<std::uint32_t> healthy;
+  core::List<std::uint32_t> healthy;
+  healthy.reserve(physics.members);
   for (std::uint32_t node = 0; node < physics.members; ++node) {
     if (physics.processes[node].attentive() && is_victim_[node] == 0 && physics.Intact(node)) healthy.push_back(node);
   }
@@ -109,14 +110,14 @@ core::List<core::NodeId> Health::Undisturbed(const Physics& physics) const {
 }
 
 // Repeatedly removes the node with the most cut links. Of two sides, this removes the smaller one.
-std::vector<std::uint32_t> Health::LinkedMajority(const Physics& physics, std::vector<std::uint32_t> members,
-                                                  std::uint32_t endpoints) const {
+core::List<std::uint32_t> Health::LinkedMajority(const Physics& physics, core::List<std::uint32_t> members,
+                                                 std::uint32_t endpoints) const {
   if (physics.owes_service) return LinkedServers(physics, std::move(members), endpoints);
   const Network& network = physics.network;
   const std::size_t least = needs_all_ ? physics.members : physics.quorum;
   if (members.size() < least) return {};
-  std::vector<std::uint32_t> cuts(members.size());  // to the remaining members, and to the clients
-  for (std::size_t place = 0; network.has_cuts() && place < members.size(); ++place) {
+  core::List<std::uint32_t> cuts(network.has_cuts() ? members.size() : 0);  // to the other members and the clients
+  for (std::size_t place = 0; place < cuts.size(); ++place) {
     for (const std::uint32_t other : members) cuts[place] += network.Linked(members[place], other) ? 0 : 1;
     for (std::uint32_t client = physics.members; client < endpoints; ++client)
       cuts[place] += network.Linked(members[place], client) ? 0 : 1;

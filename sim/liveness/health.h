@@ -39,8 +39,8 @@ class Health {
   // The storm is over, and these members are healed.
   void NoteCore(const std::vector<std::uint32_t>& core);
 
-  [[nodiscard]] std::vector<std::uint32_t> MembersThatCanServe(const Physics& physics) const;
-  [[nodiscard]] std::vector<std::uint32_t> HealthyMembers(const Physics& physics) const;
+  [[nodiscard]] core::List<std::uint32_t> MembersThatCanServe(const Physics& physics) const;
+  [[nodiscard]] core::List<std::uint32_t> HealthyMembers(const Physics& physics) const;
   [[nodiscard]] core::List<core::NodeId> Undisturbed(const Physics& physics) const;
   // Has UndisturbedSince.
   Disturbances& disturbances() { return disturbances_; }
@@ -48,8 +48,8 @@ class Health {
 
   // A majority of `members` whose nodes are linked to one another and to the clients below `endpoints`. Empty: none was
   // found.
-  [[nodiscard]] std::vector<std::uint32_t> LinkedMajority(const Physics& physics, std::vector<std::uint32_t> members,
-                                                          std::uint32_t endpoints) const;
+  [[nodiscard]] core::List<std::uint32_t> LinkedMajority(const Physics& physics, core::List<std::uint32_t> members,
+                                                         std::uint32_t endpoints) const;
 
  private:
   bool needs_all_;                      // the protocol owes service only while all members are linked
@@ -58,7 +58,7 @@ class Health {
   bool has_fault_without_victim_ = false;
   bool may_have_late_copies_ = false;
   bool is_settling_ = false;
-  std::vector<std::uint32_t> core_;
+  core::List<std::uint32_t> core_;
   Disturbances disturbances_;
 };
 

@@ -1,17 +1,18 @@
 #include "sim/liveness/service_rule.h"
 
 #include <algorithm>
+#include <span>
 
 namespace sim {
 namespace {
 
-bool OweService(const std::vector<std::uint32_t>& members, const Physics& physics) {
+bool OweService(std::span<const std::uint32_t> members, const Physics& physics) {
   return !members.empty() && physics.owes_service({members});
 }
 
-std::vector<std::uint32_t> CliqueAround(std::uint32_t first, const std::vector<std::uint32_t>& members,
-                                        const Network& network) {
-  std::vector<std::uint32_t> clique{first};
+core::List<std::uint32_t> CliqueAround(std::uint32_t first, const core::List<std::uint32_t>& members,
+                                       const Network& network) {
+  core::List<std::uint32_t> clique{first};
   for (const std::uint32_t node : members) {
     const auto is_linked = [&](std::uint32_t other) { return network.Linked(node, other); };
     if (node != first && std::ranges::all_of(clique, is_linked)) clique.push_back(node);
@@ -30,14 +31,14 @@ bool ServiceIsOwed(const Physics& physics, absl::FunctionRef<bool(std::uint32_t)
   return OweService(healthy, physics);
 }
 
-std::vector<std::uint32_t> LinkedServers(const Physics& physics, std::vector<std::uint32_t> undisturbed,
-                                         std::uint32_t endpoints) {
+core::List<std::uint32_t> LinkedServers(const Physics& physics, core::List<std::uint32_t> undisturbed,
+                                        std::uint32_t endpoints) {
   for (std::uint32_t client = physics.members; client < endpoints; ++client)
     std::erase_if(undisturbed, [&](std::uint32_t node) { return !physics.network.Linked(node, client); });
   std::vector<std::uint8_t> tried(physics.members);
   for (const std::uint32_t first : undisturbed) {
     if (tried[first] != 0) continue;
-    std::vector<std::uint32_t> clique = CliqueAround(first, undisturbed, physics.network);
+    core::List<std::uint32_t> clique = CliqueAround(first, undisturbed, physics.network);
     if (OweService(clique, physics)) return clique;
     for (const std::uint32_t node : clique) tried[node] = 1;
   }

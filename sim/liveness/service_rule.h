@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "absl/functional/function_ref.h"
+#include "protocols/core/list.h"
 #include "sim/model/physics.h"
 
 namespace sim {
@@ -18,8 +19,8 @@ bool ServiceIsOwed(const Physics& physics, absl::FunctionRef<bool(std::uint32_t)
 
 // Some of `undisturbed` that owe service, and are linked to one another and to the clients below `endpoints`. Empty:
 // none were found. The search is greedy, since finding every such clique is NP-hard.
-std::vector<std::uint32_t> LinkedServers(const Physics& physics, std::vector<std::uint32_t> undisturbed,
-                                         std::uint32_t endpoints);
+core::List<std::uint32_t> LinkedServers(const Physics& physics, core::List<std::uint32_t> undisturbed,
+                                        std::uint32_t endpoints);
 
 // Freezes some random members that the rest of `core` can serve without, and returns that rest.
 std::vector<std::uint32_t> FreezeDispensable(Physics& physics, std::vector<std::uint32_t> core,

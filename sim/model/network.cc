@@ -262,11 +262,12 @@ Fate Network::FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, C
   fate.number = PacketsOf(from, to)++;
   if (IsCall(from, to)) {
     CallChooser renamed(chooser, first_application_, from, to);
-    Decide<core::Chooser>(PlanOf(from, to), from, to, now, renamed, effects, size, fate);
+    DecideWithAny(from, to, now, renamed, effects, size, fate);
     fate.is_unlucky = false;  // no export waits for a call
   } else if (core::Usually(silences_.empty()) || !WaitsInSilence(from, to, now, size, fate)) {
-    Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
-    if (core::Rarely(PlanOf(from, to).tcp || timeout_of_next_.has_value())) KeepIfLost(from, to, now, size, fate);
+    const LinkPlan& plan = PlanOf(from, to);
+    Decide(plan, from, to, now, chooser, effects, size, fate);
+    if (core::Rarely(plan.tcp || timeout_of_next_.has_value())) KeepIfLost(from, to, now, size, fate);
   }
   return fate;
 }
@@ -322,8 +323,8 @@ void Network::Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
   }
 }
 
-void Network::DecideAgain(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
-                          std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate) {
+void Network::DecideWithAny(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
+                            std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate) {
   Decide(PlanOf(from, to), from, to, now, chooser, effects, size, fate);
 }
 

@@ -7,6 +7,7 @@
 // otherwise.
 #pragma once
 
+#include <algorithm>
 #include <array>
 #include <cstdint>
 #include <optional>
@@ -213,6 +214,10 @@ class Network {
     return {fate.number, Flight::Outcome::kArrives};
   }
 
+  [[nodiscard]] bool has_plain_link() const {
+    return std::ranges::any_of(plain_, [](const PlainLink& link) { return link.latencies > 0; });
+  }
+
   // The usual case of Send during a partition: a cut link that is otherwise plain. False: nothing was done.
   bool CutPlainly(std::uint32_t from, std::uint32_t to, std::vector<std::uint64_t>& effects) {
     if (!IsCut(from, to) || has_states_ || PlanOf(from, to).tcp) return false;
@@ -313,6 +318,7 @@ class Network {
   // Whether a packet has found the queue of such a link full, or has needed longer than LongestShortWait to leave it.
   [[nodiscard]] bool HadLongWait(LinkClass link) const { return had_long_wait_[static_cast<std::size_t>(link)]; }
   // Whether that has become true for some class since the last call.
+  [[nodiscard]] bool has_new_long_wait() const { return has_new_long_wait_; }
   bool TakeNewLongWait() { return core::Rarely(has_new_long_wait_) && std::exchange(has_new_long_wait_, false); }
   // The packets so far. In a large network, those to other endpoints count too.
   [[nodiscard]] std::uint64_t SentByMembers() const;
@@ -388,21 +394,25 @@ class Network {
   // Each copy has its own number, which names its draws.
   static std::uint64_t FirstCopy(const Fate& fate) { return 2 * std::uint64_t{fate.number}; }
   template <class Choices>
-  [[gnu::flatten]] Fate FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
-                               std::vector<std::uint64_t>& effects, std::uint64_t size);
+  [[gnu::flatten, gnu::noinline]] Fate FateOf(std::uint32_t from, std::uint32_t to, core::TrueTime now,
+                                              Choices& chooser, std::vector<std::uint64_t>& effects,
+                                              std::uint64_t size);
   template <class Choices>
-  [[gnu::flatten, gnu::noinline]] void Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to,
-                                              core::TrueTime now, Choices& chooser, std::vector<std::uint64_t>& effects,
-                                              std::uint64_t size, Fate& fate);
+  void Decide(const LinkPlan& plan, std::uint32_t from, std::uint32_t to, core::TrueTime now, Choices& chooser,
+              std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
 
-  void DecideAgain(std::uint32_t from, std::uint32_t to, core::TrueTime now, core::Chooser& chooser,
-                   std::vector<std::uint64_t>& effects, std::uint64_t size, Fate& fate);
+  // For calls and retransmissions, which are too rare to need a copy of Decide for their chooser.
+  [[gnu::flatten, gnu::noinline]] void DecideWithAny(std::uint32_t from, std::uint32_t to, core::TrueTime now,
+                                                     core::Chooser& chooser, std::vector<std::uint64_t>& effects,
+                                                     std::uint64_t size, Fate& fate);
   // network_tcp.cc
   [[nodiscard]] core::Duration RetransmissionTimeout(std::uint32_t from, std::uint32_t to, int retries) const;
   bool GetsThrough(const Fate& fate);
-  void KeepIfLost(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size, Fate& fate);
+  [[gnu::noinline]] void KeepIfLost(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size,
+                                    Fate& fate);
   [[nodiscard]] bool IsKept(std::uint32_t from, std::uint32_t to) const;
-  bool WaitsInSilence(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size, Fate& fate);
+  [[gnu::noinline]] bool WaitsInSilence(std::uint32_t from, std::uint32_t to, core::TrueTime now, std::uint64_t size,
+                                        Fate& fate);
   Retransmission SendAgain(std::uint32_t from, std::uint32_t to, std::uint32_t number, Segment& segment,
                            core::TrueTime now, core::Chooser& chooser, std::vector<std::uint64_t>& effects);
   void CloseConnection(std::uint32_t a, std::uint32_t b);

@@ -107,7 +107,7 @@ Network::Retransmission Network::SendAgain(std::uint32_t from, std::uint32_t to,
   if (is_repeated) ++counts_.retransmitted;
   carried_ = segment.message;
   Fate fate{.number = PacketsOf(from, to)++};
-  DecideAgain(from, to, now, chooser, effects, segment.size, fate);
+  DecideWithAny(from, to, now, chooser, effects, segment.size, fate);
   if (!GetsThrough(fate)) {
     if (is_repeated) ++segment.retries;
     const core::TrueTime next = now + RetransmissionTimeout(from, to, segment.retries);

@@ -21,8 +21,12 @@ std::string_view NameOf(Culprit culprit) {
 }
 
 void WaitSums::Bucket::Add(WaitReason reason, std::uint64_t time) {
+  // One comparison, which is hard enough to predict.
+  const auto key_of = [](WaitReason one) {
+    return static_cast<unsigned>(one.culprit) << 8U | static_cast<unsigned>(one.state);
+  };
   for (auto& [known, sum] : microseconds) {
-    if (known != reason) continue;
+    if (key_of(known) != key_of(reason)) continue;
     sum += time;
     return;
   }

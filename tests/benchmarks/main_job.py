@@ -25,6 +25,7 @@ JOBS = {
     "flagship": ["flagship", "--seeds", "1..300"],
     "tiers": [str(TESTS / "benchmarks/three_tiers.txtpb"), "--seed", "1"],
     "swarm": ["swarm", "--seeds", "1..1000"],
+    "clients": [str(TESTS / "benchmarks/clients.txtpb"), "--seeds", "1..60"],
     "explore": [FIRST, "--set", "cluster.nodes=5", "--explore", "--seeds", "1..300"],
     **{f"500-{name}": [FIRST, "--protocol", name, "--set", "cluster.nodes=500", "--seed", "1"] for name in PROTOCOLS},
 }

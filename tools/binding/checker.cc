@@ -15,8 +15,6 @@ void AddMonitor(const std::string& name, const invariants::Monitor& monitor, std
   report.monitors.back().is_hopeless = monitor.violation.empty() && monitor.details.is_hopeless;
 }
 
-[[gnu::noinline]] void TellHealth(const sim::World& world, invariants::Panel& panel) { panel.OnHealth(world.Health()); }
-
 }  // namespace
 
 invariants::Announcer AnnouncerOf(const core::NodeType& type) {
@@ -70,7 +68,7 @@ void PanelChecker::Prepare(const sim::Plan& plan) {
 }
 
 const std::string* PanelChecker::EndEvent(const sim::World& world) {
-  if (core::Rarely(panel_.IsAlarmDue())) TellHealth(world, panel_);
+  if (panel_.FindNextAlarm() <= panel_.now()) panel_.OnHealth(world.Health());
   const invariants::Panel::Seat* seat = panel_.broken();
   return seat != nullptr ? &seat->name : nullptr;
 }

@@ -40,6 +40,7 @@ class PanelChecker : public sim::Checker {
 
   void Prepare(const sim::Plan& plan) final;
   void Withdraw(const sim::Exclusion& lapsed) final { panel_.Withdraw(lapsed.fact); }
+  [[nodiscard]] const core::TrueTime& next_look() const final { return panel_.next_look(); }
   const std::string* EndEvent(const sim::World& world) final;
   void JudgeEnd() override;
 

@@ -5,6 +5,7 @@
 #include "scenarios/format/printable.h"
 #include "sim/programs/report.h"
 #include "tools/running/verdicts/verdict.h"
+#include "tools/support/map_cursor.h"
 
 namespace tools {
 namespace {
@@ -26,21 +27,6 @@ void AddMonitor(const sim::MonitorReport& report, const sim::Report& run, Monito
   total.least_judged = std::min(total.least_judged, report.judged);
 }
 
-// Finds the totals of a run's names, which mostly come in the map's own order.
-template <class Total>
-class Cursor {
- public:
-  explicit Cursor(std::map<std::string, Total>& totals) : totals_(totals), next_(totals.begin()) {}
-  Total& operator[](const std::string& name) {
-    if (next_ == totals_.end() || next_->first != name) next_ = totals_.try_emplace(name).first;
-    return (next_++)->second;
-  }
-
- private:
-  std::map<std::string, Total>& totals_;
-  typename std::map<std::string, Total>::iterator next_;
-};
-
 }  // namespace
 
 void RunTotals::AddAmounts(const sim::Report& report) {
@@ -55,9 +41,9 @@ void RunTotals::AddVerdict(const sim::Report& report) {
   if (report.violation && !report.as_expected) ++unexpected;
   if (report.outcome == sim::Outcome::kInconclusive) ++inconclusive;
   if (report.missed) ++missed;
-  Cursor of_monitor(monitors);
+  MapCursor of_monitor(monitors);
   for (const sim::MonitorReport& monitor : report.monitors) AddMonitor(monitor, report, of_monitor[monitor.name]);
-  Cursor of_fault(faults);
+  MapCursor of_fault(faults);
   for (const sim::FaultReport& fault : report.faults) {
     FaultTotal& total = of_fault[fault.kind];
     total.windows += fault.windows;

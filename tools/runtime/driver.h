@@ -110,7 +110,7 @@ class Driver final : public Service, private core::Host::Sink {
   }
 
   void Synced(std::uint32_t journal, std::uint64_t more_records) override {
-    if (journal == 0) return host_.Synced(host_.synced + more_records, *this);
+    if (journal == 0) return host_.Synced(host_.synced + more_records, static_cast<Sink&>(*this));
     host_.StoreFile(journal - 1, more_records, *this);
     host_.ForgetFile(journal - 1);
     host_.node->OnWritten(journal - 1, more_records, true, step_);
@@ -254,7 +254,7 @@ class Driver final : public Service, private core::Host::Sink {
       }
       if (effects_.exits) platform_->Kill({});
     }
-    host_.Commit(effects_, *this, core::Mutation{}, /*wait=*/true);
+    host_.Commit(effects_, static_cast<Sink&>(*this), core::Mutation{}, /*wait=*/true);
     if constexpr (core::ProcessNode<N>) effects_.Clear();
   }
 

@@ -11,6 +11,7 @@
 #include <utility>
 #include <variant>
 
+#include "protocols/core/blocks.h"
 #include "protocols/core/marks.h"
 #include "protocols/core/variants.h"
 
@@ -18,10 +19,10 @@ namespace core {
 
 // All that the holder of a value knows of its type. The address of kType<T> identifies T.
 struct Type {
-  std::size_t size = 0;
-  // Both are null if the value lies within its Any. A type that cannot be copied has no `copy`.
+  // These free and allocate the value's block too. Both are null if it lies within its Any. A type that cannot be
+  // copied has no `copy`.
   void (*destroy)(void* value) = nullptr;
-  void (*copy)(void* to, const void* from) = nullptr;
+  void* (*copy)(const void* value) = nullptr;
   bool (*is_same_broadcast)(const void* a, const void* b) = nullptr;  // null: it is no Broadcast
   bool is_checkpoint = false;
 };
@@ -33,13 +34,19 @@ template <class T>
 inline constexpr bool kIsInline = std::is_trivially_copyable_v<T> && sizeof(T) <= kInlineBytes &&
                                   alignof(T) <= alignof(std::uint64_t);
 
+// With a constant size, this takes a dozen instructions.
+template <std::size_t kBytes>
+[[gnu::noinline, gnu::flatten]] void* NewBlockOf() {
+  return PoolAllocator<std::byte>().allocate(kBytes);
+}
 template <class T>
 void DestroyAt(void* value) {
   static_cast<T*>(value)->~T();
+  PoolAllocator<std::byte>().deallocate(static_cast<std::byte*>(value), sizeof(T));
 }
 template <class T>
-void CopyAt(void* to, const void* from) {
-  ::new (to) T(*static_cast<const T*>(from));
+void* CopyAt(const void* value) {
+  return ::new (NewBlockOf<sizeof(T)>()) T(*static_cast<const T*>(value));
 }
 template <class T>
 bool AreEqualAt(const void* a, const void* b) {
@@ -49,7 +56,7 @@ bool AreEqualAt(const void* a, const void* b) {
 template <class T>
 constexpr Type DescribeType() {
   static_assert(alignof(T) <= alignof(std::max_align_t), "a node's values must not be aligned beyond max_align_t");
-  Type type{.size = sizeof(T), .is_checkpoint = CheckpointRecord<T>};
+  Type type{.is_checkpoint = CheckpointRecord<T>};
   if constexpr (!kIsInline<T>) {
     type.destroy = &DestroyAt<T>;
     if constexpr (std::is_copy_constructible_v<T>) type.copy = &CopyAt<T>;
@@ -110,8 +117,7 @@ class Any {
     if constexpr (internal::kIsInline<T>) {
       ::new (static_cast<void*>(bytes_)) T(static_cast<V&&>(value));
     } else {
-      ::new (NewBlock(sizeof(T))) T(static_cast<V&&>(value));
-      has_block_ = true;
+      Adopt(::new (internal::NewBlockOf<sizeof(T)>()) T(static_cast<V&&>(value)));
     }
     type_ = &kType<T>;
     place_ = place;
@@ -183,9 +189,12 @@ class Any {
     has_block_ = std::exchange(other.has_block_, false);
     CopyBytes(other);
   }
-  void* NewBlock(std::size_t size);
+  void Adopt(void* block) {
+    std::memcpy(bytes_, static_cast<const void*>(&block), sizeof(block));
+    has_block_ = true;
+  }
   void CopyToNewBlock(const void* from);
-  void FreeBlock() noexcept;
+  void FreeBlock() noexcept { type_->destroy(block()); }
 
   const Type* type_;
   std::uint32_t place_ = 0;

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "tools/support/map_cursor.h"
+
 namespace tools {
 
 std::vector<sim::NotJudged> LeftOutOf(const sim::Report& report) {
@@ -37,11 +39,12 @@ void RuleTotal::AddLeftOut(const sim::Assumption* broken) {
 }
 
 void RuleCoverage::Add(const sim::Report& report) {
+  MapCursor of_rule(rules);
   for (const sim::MonitorReport& monitor : report.monitors) {
     // An invariant that the scenario names is listed even if it does not apply.
     if (monitor.judged == 0 && std::ranges::count(report.not_judged, monitor.name, &sim::NotJudged::invariant) > 0)
       continue;
-    RuleTotal& total = rules[monitor.name];
+    RuleTotal& total = of_rule[monitor.name];
     ++total.runs;
     total.judged += monitor.judged > 0 ? 1 : 0;
   }
