@@ -81,9 +81,8 @@ template <class Config>
     const Config config;
     Config::ForEachParameter([&](std::string_view name, auto member, std::string_view help) {
       using T = std::remove_cvref_t<decltype(config.*member)>;
-      const auto* place = reinterpret_cast<const char*>(&(config.*member));
-      AddField(made, name, help, place - reinterpret_cast<const char*>(&config), &ParseAt<T>, &FormatAt<T>,
-               NamesOf<T>());
+      const auto offset = reinterpret_cast<std::intptr_t>(&(config.*member)) - reinterpret_cast<std::intptr_t>(&config);
+      AddField(made, name, help, offset, &ParseAt<T>, &FormatAt<T>, NamesOf<T>());
     });
     return made;
   }();
