@@ -13,39 +13,10 @@ mutants=tests/mutants testdata=tests/testdata
 planted=$(mktemp -d)
 trap 'rm -rf "$planted"' EXIT
 rejected=0
-most_samples=2
 
 reject() {
   echo "$1: $2"
   rejected=1
-}
-
-check_name() {
-  basename "$1" | grep -Eq '^[A-Z][0-9]+[a-z]?_[a-z0-9_]+\.patch$' ||
-    reject "$1" 'want a name such as F01_step_down_clears_vote.patch: an id, then a description of the bug'
-}
-
-check_words() {
-  header "$1" | grep -Ev '^((Id|Breaks|Source|Hunts|Story|Harmless|Told|Limit|Sample): .*)?$' | while IFS= read -r line; do
-    echo "\"$line\" in the header: want Id, Breaks, Source, Hunts, Story, Harmless, Told, Limit or Sample, a colon, and one line"
-  done >"$planted/said"
-  while IFS= read -r line; do reject "$1" "$line"; done <"$planted/said"
-  twice=$(header "$1" | sed 's/:.*//; /^$/d' | LC_ALL=C sort | uniq -d)
-  [ -z "$twice" ] || reject "$1" "\"$(echo "$twice" | tr '\n' ' ' | sed 's/ $//')\" appears twice: join the values in one line, separated by a comma"
-  for word in Id Breaks Source; do
-    [ -n "$(field "$word" "$1")" ] || reject "$1" "want a line \"$word: …\" before the diff"
-  done
-}
-
-check_ids() {
-  first=$(names Id "$1" | head -n 1)
-  for id in $(names Id "$1"); do
-    printf '%s\n' "$id" | grep -Eq '^[A-Z][0-9]+[a-z]?$' || reject "$1" "\"Id: $id\": want ids such as F01, B21"
-  done
-  case $(basename "$1") in
-    "$first"_*) ;;
-    *) reject "$1" "the file name must begin with the first id, $first" ;;
-  esac
 }
 
 check_hunts() {
@@ -61,45 +32,8 @@ check_stories() {
   done
 }
 
-check_told() {
-  [ -z "$(field Told "$1")" ] || [ -n "$(names Story "$1")" ] ||
-    reject "$1" '"Told: …" means that only conversations detect the bug: want a line "Story: …"'
-  [ -z "$(field Told "$1")" ] || [ -z "$(field Harmless "$1")" ] ||
-    reject "$1" '"Told: …" and "Harmless: …" contradict each other: want one of them'
-}
-
-check_sample() {
-  case $(field Sample "$1") in
-    '') ;;
-    yes) samples=$((samples + 1)) ;;
-    *) reject "$1" "\"Sample: …\": want yes, or no such line" ;;
-  esac
-}
-
-check_sources() {
-  sources=$(sed -n 's/^+++ b\///p' "$1")
-  for source in $sources; do
-    case $source in
-      protocols/*) ;;
-      *) reject "$1" "changes $source: a mutant may change only files in protocols/" ;;
-    esac
-  done
-}
-
 check_applies() {
   said=$(sh "$here/plant.sh" patch "$1" . "$planted/tree" 2>&1) || reject "$1" "$(printf '%s\n' "$said" | tail -n 1 | sed "s,^$1: ,,")"
-}
-
-check() {
-  check_name "$1"
-  check_words "$1"
-  check_ids "$1"
-  check_hunts "$1" "$2"
-  check_stories "$1" "$2"
-  check_told "$1"
-  check_sample "$1"
-  check_sources "$1"
-  check_applies "$1"
 }
 
 found=0
@@ -112,15 +46,18 @@ for folder in "$mutants"/*/; do
       ;;
     scenarios) continue ;; # shared by the protocols
   esac
-  samples=0
-  for patch in "$mutants/$protocol"/*.patch; do
-    [ -f "$patch" ] || continue
+  set -- "$mutants/$protocol"/*.patch
+  if [ -f "$1" ]; then
     found=1
-    check "$patch" "$protocol"
-  done
+    awk -f "$here/headers.awk" "$@" >"$planted/said"
+    if grep . "$planted/said"; then rejected=1; fi
+    for patch in "$@"; do
+      check_hunts "$patch" "$protocol"
+      check_stories "$patch" "$protocol"
+      check_applies "$patch"
+    done
+  fi
   [ -n "$(find protocols -name "$protocol.h")" ] || reject "$mutants/$protocol" "there is no $protocol.h in protocols"
-  [ "$samples" -le "$most_samples" ] ||
-    reject "$mutants/$protocol" "$samples patches have \"Sample: yes\": want $most_samples at most, since every test run builds them"
 done
 # Each mutant in the manual's table of guarantees must claim to break the invariant of its row.
 guarantees=docs/development/guarantees.md

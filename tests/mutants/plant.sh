@@ -24,11 +24,12 @@ done
 [ -n "$sources" ] || refuse "want a diff, with lines \"--- a/FILE\" and \"+++ b/FILE\""
 for source in $sources; do
   [ -f "$root/$source" ] || refuse "there is no $source: recreate the patch as docs/development/testing.md describes"
-  mkdir -p "$(dirname "$planted/$source")"
-  cp "$root/$source" "$planted/$source"
+  copy=$planted/$source
+  mkdir -p "${copy%/*}"
+  cp "$root/$source" "$copy"
 done
 "$program" --quiet --batch --fuzz=0 --strip=1 --no-backup-if-mismatch --reject-file=- --directory="$planted" \
-  --input="$(realpath "$patch")" || refuse "does not apply to the current source: recreate the patch as docs/development/testing.md describes"
+  <"$patch" || refuse "does not apply to the current source: recreate the patch as docs/development/testing.md describes"
 for source in $sources; do
   ! cmp -s "$root/$source" "$planted/$source" || refuse "changes nothing in $source"
 done
