@@ -174,8 +174,11 @@ TEST_F(Baseline, RefusesAnotherReleaseAnotherSeedAndOtherFiles) {
 }
 
 TEST_F(Baseline, ALongRunKeepsItsResultAndSaysThatItsEndWasNotCompared) {
-  const std::string run = "explain sync_off --set 'faults[0].at=150s' --set run.duration=152s --set workload.think=1ms";
-  EXPECT_THAT(Exits(0, run + " --set cluster.disk.sync_latency=20s --baseline " FAULTLINE_PROGRAM),
+  const std::string run =
+      "explain sync_off --set 'faults[0].at=150s' --set run.duration=152s --set workload.think=500ms";
+  // Heartbeats make many events, and change little state.
+  const std::string busy = " --set cluster.config.heartbeat=2ms --set cluster.disk.sync_latency=20s";
+  EXPECT_THAT(Exits(0, run + busy + " --baseline " FAULTLINE_PROGRAM),
               AllOf(HasSubstr("no step differs among those compared"), Not(HasSubstr("violates nothing"))));
 }
 
