@@ -214,10 +214,11 @@ class Engine {
   // Those of Plan::provisional whose assumption the run has broken so far.
   [[nodiscard]] std::vector<Exclusion> Lapsed() const;
   // Whether that list may have grown since the last call.
-  [[nodiscard]] bool MayHaveNewLapse() const { return physics_.network.has_new_long_wait() || has_new_lapse_; }
   bool HasNewLapse() {
     return physics_.network.TakeNewLongWait() || (core::Rarely(has_new_lapse_) && std::exchange(has_new_lapse_, false));
   }
+  // The same answer, which the next call of HasNewLapse will still give.
+  [[nodiscard]] bool MayHaveNewLapse() const { return physics_.network.has_new_long_wait() || has_new_lapse_; }
   [[nodiscard]] const PromiseWatch& promise() const { return promise_; }
   // The assumption of SpreadWithin that the run has broken so far, if any.
   [[nodiscard]] const Assumption* BrokenForSpread() const;

@@ -52,7 +52,7 @@ core::Any Transport::Read(EventKind kind) const {
   return content;
 }
 
-// For a packet that is duplicated or damaged. If it is damaged, this serialises each copy, flips its bits and verifies
+// For a packet that is duplicated or damaged. If bits flip, this serialises each copy, flips them and verifies
 // its checksum. If the damage ever passes the checksum, the damaged content is delivered. A rejected frame is counted
 // here, since nothing else can happen to it in flight.
 [[gnu::noinline]] void Transport::SendAltered(const Route& route, const Fate& fate, core::Any& content,
